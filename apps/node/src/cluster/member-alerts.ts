@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Authority } from '../data/authority.ts'
 import type { Part } from '../data/part.ts'
 import { unreturnedFile } from '../edge/link/protocol.ts'
@@ -32,19 +33,23 @@ export class MemberAlerts implements Part {
       'etcd',
       isTold || trouble === null
         ? null
-        : `etcd is not running on this node: it has exited ${trouble.ends} times. ${remedyOf(trouble.text)}`,
+        : msg`etcd is not running on this node: it has exited ${trouble.ends} times. ${remedyOf(trouble.text)}`,
     )
     const lost = log.writable ? null : ownAddress.lost
     this.#say(
       'address',
-      lost &&
-        `${lost} Add that address back to this machine alongside the new one, then move the nodes one at a time with "holdfast cluster address".`,
+      lost === null
+        ? null
+        : joinTexts([
+            lost,
+            msg`Add that address back to this machine alongside the new one, then move the nodes one at a time with "holdfast cluster address".`,
+          ]),
     )
     const unreturned = join(folder.path, unreturnedFile)
     this.#say(
       'unreturned',
       existsSync(unreturned)
-        ? `Some undelivered messages cannot be returned, because their senders are unknown or there are too many. They are in ${unreturned} on this node: give them to their senders, then delete the file.`
+        ? msg`Some undelivered messages cannot be returned, because their senders are unknown or there are too many. They are in ${unreturned} on this node: give them to their senders, then delete the file.`
         : null,
     )
     // The reason may be another one than when it began.
@@ -52,7 +57,7 @@ export class MemberAlerts implements Part {
     else if (!log.writable && log.reason !== null) alerts.raise('alert', 'quorum', log.reason)
   }
 
-  #say(code: AlertCode, message: string | null): void {
+  #say(code: AlertCode, message: NodeText | null): void {
     if (message === null) this.#core.alerts.clear(code)
     else this.#core.alerts.raise('alert', code, message)
   }

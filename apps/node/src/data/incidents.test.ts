@@ -1,3 +1,4 @@
+import { msg } from '@holdfast/api/contract/node-text'
 import { expect, test } from 'vitest'
 import { JobClock, startJobs } from '../platform/jobs/jobs-fixture.ts'
 import { Incidents, incidentLimits, keptFor } from './incidents.ts'
@@ -6,7 +7,7 @@ import { testValues } from './node-values-fixture.ts'
 const lost = {
   level: 'alert',
   code: 'lost',
-  message: (count: number) => `Lost: ${count}.`,
+  message: (count: number) => msg`Lost: ${count}.`,
   keepMs: keptFor.day,
 } as const
 
@@ -53,4 +54,36 @@ test('the processes of a node keep and clear the incidents of each other', async
   main.incidents.clear((code) => code === 'lost')
   await clock.advance(incidentLimits.syncMs)
   expect(worker.alerts.list()).toMatchObject([{ code: 'other' }])
+})
+
+test('an ongoing incident is shown as such in every process until it ends, and keeps its text', async () => {
+  const { clock, start } = node()
+  const [main, worker] = [start(), start()]
+  const [past, current] = [msg`It was delayed.`, msg`${5} are waiting.`]
+  main.incidents.report({
+    ...lost,
+    level: 'warning',
+    message: past,
+    ongoing: { level: 'alert', message: current },
+  })
+  await clock.advance(incidentLimits.syncMs)
+  for (const { alerts } of [main, worker])
+    expect(alerts.list()).toMatchObject([{ level: 'alert', message: '5 are waiting.', text: current }])
+  main.incidents.end(() => true)
+  await clock.advance(2 * incidentLimits.syncMs)
+  for (const { alerts } of [main, worker])
+    expect(alerts.list()).toMatchObject([{ level: 'warning', text: past }])
+})
+
+test('a flood of brief incidents does not displace a lasting one', () => {
+  const { incidents, alerts } = node().start()
+  incidents.report({ ...lost, keepMs: keptFor.untilCleared })
+  incidents.report(
+    ...Array.from({ length: incidentLimits.incidents }, (_, n) => ({
+      ...lost,
+      code: `input-delayed:${n}` as const,
+    })),
+  )
+  expect(alerts.list()).toHaveLength(incidentLimits.incidents)
+  expect(alerts.list().map(({ code }) => code)).toContain('lost')
 })

@@ -44,20 +44,33 @@ export interface Finding {
   since?: number
 }
 
-/** The alerts of a periodic check, which reports all of its findings each time. */
+/** The alerts of 1 owner, such as a periodic check that reports all of its findings each time. */
 export class AlertSet {
   readonly #alerts: Pick<Alerts, 'raise' | 'clear'>
-  #codes = new Set<AlertCode>()
+  readonly #codes = new Set<AlertCode>()
 
   constructor(alerts: Pick<Alerts, 'raise' | 'clear'>) {
     this.#alerts = alerts
   }
 
+  has(code: AlertCode): boolean {
+    return this.#codes.has(code)
+  }
+
+  /** Raises `findings`, and clears the other alerts of this set. */
   replace(findings: readonly Finding[]): void {
     const codes = new Set(findings.map(({ code }) => code))
-    for (const code of this.#codes) if (!codes.has(code)) this.#alerts.clear(code)
-    for (const { level, code, message, since } of findings) this.#alerts.raise(level, code, message, since)
-    this.#codes = codes
+    for (const code of this.#codes) if (!codes.has(code)) this.clear(code)
+    for (const finding of findings) this.raise(finding)
+  }
+
+  raise({ level, code, message, since }: Finding): void {
+    this.#codes.add(code)
+    this.#alerts.raise(level, code, message, since)
+  }
+
+  clear(code: AlertCode): void {
+    if (this.#codes.delete(code)) this.#alerts.clear(code)
   }
 }
 

@@ -1,6 +1,7 @@
 import { rm, stat, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { inEnglish, joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { sizeText } from '@holdfast/api/contract/size-text'
 import type { Alerts } from './alerts.ts'
 import { type DiskLevel, type DiskSpace, diskLevel, diskSpace, isShortOfFiles } from './disk.ts'
@@ -67,7 +68,7 @@ export class DiskGuard {
     return this.level === 'full'
       ? new HoldfastError(
           'disk-full',
-          'The disk of this node is full; nothing new can be stored. Tell an administrator.',
+          msg`The disk of this node is full; nothing new can be stored. Tell an administrator.`,
         )
       : null
   }
@@ -91,27 +92,28 @@ export class DiskGuard {
   private enter(level: DiskLevel): void {
     if (level === this.level) return
     this.level = level
-    const message = this.sentence(level)
+    const text = this.sentence(level)
+    const message = inEnglish(text)
     if (level === 'ok') this.alerts.clear('disk')
-    else this.alerts.raise(level === 'full' ? 'alert' : 'warning', 'disk', message)
+    else this.alerts.raise(level === 'full' ? 'alert' : 'warning', 'disk', text)
     this.logger[level === 'ok' ? 'info' : 'warn']({ freeBytes: this.space.freeBytes }, message)
     void this.follow(level, message)
   }
 
-  private sentence(level: DiskLevel): string {
-    if (level === 'ok') return 'The disk has free space again; messages are accepted.'
-    const refused = 'messages are refused; reading and signing in still work'
+  private sentence(level: DiskLevel): NodeText {
+    if (level === 'ok') return msg`The disk has free space again; messages are accepted.`
     if (isShortOfFiles(this.space)) {
-      const room = `space for ${this.space.files?.free} more files (inodes)`
-      const remedy = `Remove unneeded files of any size from the disk of ${this.dataDir}.`
-      return level === 'low'
-        ? `The disk has ${room}. ${remedy}`
-        : `The disk has ${room}: ${refused}. ${remedy}`
+      const files = this.space.files?.free ?? 0
+      const fact =
+        level === 'low'
+          ? msg`The disk has space for ${files} more files (inodes).`
+          : msg`The disk has space for ${files} more files (inodes): messages are refused; reading and signing in still work.`
+      return joinTexts([fact, msg`Remove unneeded files of any size from the disk of ${this.dataDir}.`])
     }
-    const free = `${sizeText(this.space.freeBytes)} free`
+    const free = sizeText(this.space.freeBytes)
     return level === 'low'
-      ? `The disk is nearly full (${free}). Free some space or shorten the retention of channels.`
-      : `The disk is full (${free}): ${refused}. Free some space on ${this.dataDir}.`
+      ? msg`The disk is nearly full (${free} free). Free some space or shorten the retention of channels.`
+      : msg`The disk is full (${free} free): messages are refused; reading and signing in still work. Free some space on ${this.dataDir}.`
   }
 
   /** The reserve is freed once every listener knows that messages are refused. */

@@ -1,6 +1,8 @@
 /** Finds the faults of settings that would stop a start, without touching the data folder or a running node. */
+
 import { existsSync } from 'node:fs'
 import { inputKeys, inputKinds } from '@holdfast/api/contract/node-config'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import type { Config, ConfigInput } from '../config/config.ts'
 import { readEnvironment } from '../config/env.ts'
 import { ConfigError } from '../config/errors.ts'
@@ -48,7 +50,7 @@ async function checkPorts(config: Config): Promise<void> {
       // The node that will get these settings may be using the port.
       if (error.code !== 'EADDRINUSE')
         throw new ConfigError(
-          `The setting ${key} cannot be used. ${listenProblem(error, { host, port, platform })}`,
+          `The setting ${key} cannot be used. ${inEnglish(listenProblem(error, { host, port, platform }))}`,
         )
     })
   }

@@ -1,6 +1,7 @@
 /** Notification rules, mutes and sent notifications are replicated settings. */
 
 import { alertRule, mailRelay } from '@holdfast/api/contract/alerts'
+import { optionalNodeText } from '@holdfast/api/contract/node-text-schema'
 import * as z from 'zod'
 
 const relaySchema = mailRelay.extend({
@@ -22,6 +23,8 @@ export const notifiedSchema = z.object({
   level: z.enum(['info', 'warning', 'alert']),
   code: z.string(),
   message: z.string(),
+  /** Replicated only with the feature `nodeTexts`. */
+  text: optionalNodeText,
   since: z.number(),
   node: z.string(),
   /** False: the delivery has failed so far. */

@@ -1,6 +1,7 @@
 /** Forwarding of audit events to the site's log server. */
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
+import { optionalNodeText } from './node-text-schema.ts'
 import { pushCaSchema } from './tokens.ts'
 
 /** RFC 5425, section 4.1. */
@@ -50,6 +51,8 @@ const logServerProblemSchema = z.object({
     'closed',
   ]),
   message: z.string(),
+  /** `message` as an ID with values. Absent before version 0.5. */
+  text: optionalNodeText,
 })
 export type LogServerProblem = z.infer<typeof logServerProblemSchema>
 

@@ -1,14 +1,14 @@
 /** The state of a node: views, and the service behind the procedures. */
 import * as z from 'zod'
 import { homeLineSchema } from './frames.ts'
-import type { NodeText } from './node-text.ts'
+import { optionalNodeText } from './node-text-schema.ts'
 
 const alertSchema = z.object({
   level: z.enum(['info', 'warning', 'alert']),
   code: z.string(),
   message: z.string(),
   /** `message` as an ID with values, for translation. Absent before version 0.5. */
-  text: z.custom<NodeText>().optional(),
+  text: optionalNodeText,
   since: z.number(),
 })
 export type Alert = z.infer<typeof alertSchema>

@@ -13,7 +13,7 @@ import {
 } from '@patternfly/react-core'
 import { HelpLink } from '../../../components/page/help-link.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
-import { ServerText } from '../../../live/use-server-text.ts'
+import { RenderedText } from '../../../live/use-node-text.ts'
 import { approvalLink, manualSectionOf, remedyOf } from '../../operations/alerts/remedy.ts'
 
 /** The Alerts page lists the rest. */
@@ -41,7 +41,7 @@ export function InboxItems({ alerts, approvals, role, onOpen }: InboxItemsProps)
             <NotificationDrawerListItemHeader variant={variant} title={alert.node} headingLevel="h2" />
             <NotificationDrawerListItemBody timestamp={<RelativeTime at={alert.since} />}>
               <p>
-                <ServerText text={alert.message} />
+                <RenderedText text={alert.text ?? alert.message} />
               </p>
               <Flex>
                 {page !== null && (

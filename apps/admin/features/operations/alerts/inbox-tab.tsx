@@ -13,7 +13,7 @@ import { type Column, DataTable } from '../../../components/tables/data-table.ts
 import { api, trpc } from '../../../lib/api.ts'
 import { failureOf } from '../../../lib/errors.ts'
 import { formatDateTime, formatDuration } from '../../../lib/format.ts'
-import { translateText } from '../../../lib/text/translate-text.ts'
+import { RenderedText } from '../../../live/use-node-text.ts'
 import { useAllowed, useSession } from '../../../session/use-session.ts'
 import { approvalLink, manualSectionOf, remedyOf } from './remedy.ts'
 import { refreshAlerts, useAlerts } from './use-alerts.ts'
@@ -32,7 +32,7 @@ const openColumns: Column<NodeAlert>[] = [
     title: t`Alert`,
     width: 50,
     modifier: 'breakWord',
-    cell: (row) => translateText(row.message),
+    cell: (row) => <RenderedText text={row.text ?? row.message} />,
   },
   { key: 'node', title: t`Node`, modifier: 'nowrap', cell: (row) => row.node, sort: (row) => row.node },
   {
@@ -51,7 +51,7 @@ const resolvedColumns: Column<ResolvedAlert>[] = [
     title: t`Alert`,
     width: 60,
     modifier: 'breakWord',
-    cell: (row) => translateText(row.message),
+    cell: (row) => <RenderedText text={row.text ?? row.message} />,
   },
   { key: 'node', title: t`Node`, modifier: 'nowrap', cell: (row) => row.node },
   {

@@ -12,7 +12,7 @@ import { type Column, DataTable } from '../../../components/tables/data-table.ts
 import { api, trpc } from '../../../lib/api.ts'
 import { failureOf } from '../../../lib/errors.ts'
 import { formatExactDuration } from '../../../lib/format.ts'
-import { translateText } from '../../../lib/text/translate-text.ts'
+import { RenderedText } from '../../../live/use-node-text.ts'
 import { RelayDialog } from './relay-dialog.tsx'
 import { levelChoices, RuleDialog } from './rule-dialog.tsx'
 import { refreshAlerts, useAlerts } from './use-alerts.ts'
@@ -48,7 +48,8 @@ export function NotificationsTab() {
     if (failure === undefined) return t`Active`
     return (
       <>
-        <StatusLabel status="warning">{t`Failing`}</StatusLabel> {translateText(failure.message)}
+        <StatusLabel status="warning">{t`Failing`}</StatusLabel>{' '}
+        <RenderedText text={failure.text ?? failure.message} />
       </>
     )
   }

@@ -15,7 +15,7 @@ import { clockOffsetMs } from '../../../lib/clock.ts'
 import { formatDuration } from '../../../lib/format.ts'
 import { alertHelp, alertTable } from '../../../lib/help.ts'
 import { paths } from '../../../lib/paths.ts'
-import { translateText } from '../../../lib/text/translate-text.ts'
+import { RenderedText } from '../../../live/use-node-text.ts'
 import type { Verdict } from './verdict.ts'
 
 interface OverviewHealthProps {
@@ -73,7 +73,7 @@ export function OverviewHealth({ verdict, alerts, isStale, lastAt, children }: O
                 variant={variants[alert.level]}
                 isInline
                 component="h3"
-                title={translateText(alert.message)}
+                title={<RenderedText text={alert.text ?? alert.message} />}
               >
                 <span className="hf-subtle">
                   <Trans>

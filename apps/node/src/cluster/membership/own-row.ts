@@ -1,3 +1,4 @@
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Config } from '../../config/config.ts'
 import type { Authority } from '../../data/authority.ts'
 import type { Membership } from '../../data/membership.ts'
@@ -65,7 +66,7 @@ export class OwnRow {
       core.alerts.raise(
         'alert',
         'peer-key',
-        `The key in the data folder of ${name} differs from its registered key, so the other nodes reject it. Remove the node, then join it again with an empty data folder.`,
+        msg`The key in the data folder of ${name} differs from its registered key, so the other nodes reject it. Remove the node, then join it again with an empty data folder.`,
       )
   }
 }

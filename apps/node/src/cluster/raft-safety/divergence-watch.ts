@@ -1,3 +1,4 @@
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import type { Authority } from '../../data/authority.ts'
 import type { KnownPeer } from '../../data/membership.ts'
 import type { EtcdMember } from '../../log/etcd/etcd-client.ts'
@@ -46,8 +47,9 @@ export class DivergenceWatch {
     this.#undecidedTicks = odd.length > 0 && alike < majorityOf(voters) ? this.#undecidedTicks + 1 : 0
     if (this.#undecidedTicks > 0 && open > 0 && this.#undecidedTicks < stanceTicks) return
     const told = odd.length === 0 ? null : differing(odd, alike, voters)
-    if (told !== null && told !== this.#differs) this.#logger.error({ nodes: odd }, told)
-    this.#differs = told
+    const english = told && inEnglish(told)
+    if (english !== null && english !== this.#differs) this.#logger.error({ nodes: odd }, english)
+    this.#differs = english
     if (told === null) core.alerts.clear('chain')
     else core.alerts.raise('alert', 'chain', told)
   }

@@ -1,3 +1,4 @@
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { ChainHistory, Mark } from '../../log/etcd/chain-history.ts'
 
 export const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1
@@ -6,11 +7,11 @@ export const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1
  * What an operator is told while the states of `others` differ from this node's.
  * @param alike nodes whose state is this one's, itself included
  */
-export function differing(others: readonly string[], alike: number, voters: number): string {
+export function differing(others: readonly string[], alike: number, voters: number): NodeText {
   const names = others.join(', ')
   return alike >= majorityOf(voters)
-    ? `The state of ${names} differs from the majority's; it will not serve clients until it has restored itself.`
-    : `The state of ${names} differs from this node's. No majority can decide which is correct, so all nodes continue to serve. With 3 voters, the diverged node restores itself. With 2, verify both audit logs (holdfast audit verify), then remove the faulty node (holdfast cluster remove) and join it again. No node can join until then.`
+    ? msg`The state of ${names} differs from the majority's; it will not serve clients until it has restored itself.`
+    : msg`The state of ${names} differs from this node's. No majority can decide which is correct, so all nodes continue to serve. With 3 voters, the diverged node restores itself. With 2, verify both audit logs (holdfast audit verify), then remove the faulty node (holdfast cluster remove) and join it again. No node can join until then.`
 }
 
 /**

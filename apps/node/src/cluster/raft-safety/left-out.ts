@@ -3,6 +3,7 @@
  * back to their senders (`set-aside.ts`), and tells the cluster, which begins a branch, so that clients that had them go back to what is
  * the same; and every node raises an alert.
  */
+import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Authority } from '../../data/authority.ts'
 import { readLeftEntries, removeLeftEntries } from '../../data/left-messages.ts'
 import type { Part } from '../../data/part.ts'
@@ -61,18 +62,18 @@ export class LeftOut implements Part {
     alerts.raise('alert', alertCode, this.#text(detail))
   }
 
-  #text({ name, channels }: LeftOutDetail): string {
+  #text({ name, channels }: LeftOutDetail): NodeText {
     const { directory } = this.#core
     // Of direct channels only how many there are: who talks with whom is theirs.
     const named = channels.flatMap(({ id, from, to }) => {
       const channel = directory.channels.get(id)?.name ?? null
-      return channel === null ? [] : [`#${channel} ${from} to ${to}`]
+      return channel === null ? [] : [msg`#${channel} ${from} to ${to}`]
     })
     const others = channels.length - Math.min(named.length, namedChannels)
     const list = [
       ...named.slice(0, namedChannels),
-      ...(others > 0 ? [`messages in ${others} more channels`] : []),
+      ...(others > 0 ? [msg`messages in ${others} more channels`] : []),
     ]
-    return `The cluster continued without messages that only ${name} held: ${list.join(', ')}. Their senders are asked whether to post them again.`
+    return msg`The cluster continued without messages that only ${name} held: ${joinTexts(list, ', ')}. Their senders are asked whether to post them again.`
   }
 }

@@ -1,3 +1,4 @@
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Authority } from '../../data/authority.ts'
 import { keptFor } from '../../data/incidents.ts'
 import { readLeftMessages, removeLeftMessages } from '../../data/left-messages.ts'
@@ -19,7 +20,7 @@ export async function setLeftMessagesAside({ folder, proposer, incidents }: Auth
   incidents.report({
     level: 'warning',
     code: 'set-aside',
-    message: `${left.length} messages that ${node} had acknowledged are undelivered, because the facility continued without them. Their senders are asked whether to post them again.`,
+    message: msg`${left.length} messages that ${node} had acknowledged are undelivered, because the facility continued without them. Their senders are asked whether to post them again.`,
     keepMs: keptFor.week,
   })
 }

@@ -1,4 +1,5 @@
 /** Alerts about a link's exhausted hourly quotas. Each end counts only the bytes that it sends, so each reports its own direction. */
+import { msg } from '@holdfast/api/contract/node-text'
 import { AlertSet, type Alerts, type Finding } from '../../platform/alerts.ts'
 import type { Clock } from '../../platform/clock.ts'
 import { Job } from '../../platform/jobs/job.ts'
@@ -52,14 +53,12 @@ const toCore: Findings = {
   text: {
     level: 'alert',
     code: 'link-quota',
-    message:
-      'The link to the core has reached its hourly text quota. Messages that are not urgent are delayed, and sign-ins and API calls at the site are refused. Raise the quota in the link settings.',
+    message: msg`The link to the core has reached its hourly text quota. Messages that are not urgent are delayed, and sign-ins and API calls at the site are refused. Raise the quota in the link settings.`,
   },
   files: {
     level: 'warning',
     code: 'link-file-quota',
-    message:
-      'The link to the core has reached its hourly file quota, so files are delayed. Raise the quota in the link settings.',
+    message: msg`The link to the core has reached its hourly file quota, so files are delayed. Raise the quota in the link settings.`,
   },
 }
 
@@ -67,11 +66,11 @@ const toSite = (site: string): Findings => ({
   text: {
     level: 'alert',
     code: `link-quota:${site}`,
-    message: `The link to the edge node ${site} has reached its hourly text quota, so messages that are not urgent are delayed. Raise the quota in the link settings.`,
+    message: msg`The link to the edge node ${site} has reached its hourly text quota, so messages that are not urgent are delayed. Raise the quota in the link settings.`,
   },
   files: {
     level: 'warning',
     code: `link-file-quota:${site}`,
-    message: `The link to the edge node ${site} has reached its hourly file quota, so files are delayed. Raise the quota in the link settings.`,
+    message: msg`The link to the edge node ${site} has reached its hourly file quota, so files are delayed. Raise the quota in the link settings.`,
   },
 })

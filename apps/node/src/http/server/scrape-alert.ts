@@ -1,5 +1,7 @@
 /** Warns when a scraper on the node's own machine is refused at /metrics. Version 0.1 served it without a token. */
+
 import type { IncomingMessage } from 'node:http'
+import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Alerts } from '../../platform/alerts.ts'
 import { isLoopback } from '../../platform/networks.ts'
 import { provenance } from '../request.ts'
@@ -12,7 +14,7 @@ const proxyHeaders = ['forwarded', 'x-forwarded-for', 'x-real-ip', 'via']
 
 export class ScrapeAlert {
   readonly #alerts: Pick<Alerts, 'raise' | 'clear'>
-  readonly #remedy: string
+  readonly #remedy: NodeText
   /** Runs while the alert is raised. */
   #timer: NodeJS.Timeout | null = null
 
@@ -20,8 +22,8 @@ export class ScrapeAlert {
   constructor(alerts: Pick<Alerts, 'raise' | 'clear'>, hasToken: boolean) {
     this.#alerts = alerts
     this.#remedy = hasToken
-      ? 'Configure the scraper to send the token in metricsTokenFile'
-      : 'Generate a metrics token on the Settings tab of the node, or set metricsTokenFile, and configure the scraper to send that token'
+      ? msg`Configure the scraper to send the token in metricsTokenFile as "Authorization: Bearer".`
+      : msg`Generate a metrics token on the Settings tab of the node, or set metricsTokenFile, and configure the scraper to send that token as "Authorization: Bearer".`
   }
 
   refused(request: IncomingMessage): void {
@@ -30,7 +32,7 @@ export class ScrapeAlert {
     this.#alerts.raise(
       'warning',
       code,
-      `A scraper on this machine was refused at /metrics. ${this.#remedy} as "Authorization: Bearer".`,
+      joinTexts([msg`A scraper on this machine was refused at /metrics.`, this.#remedy]),
     )
     this.#timer = setTimeout(() => this.clear(), scrapeAlertMs).unref()
   }

@@ -1,9 +1,11 @@
-import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
+import { type ErrorCode, HoldfastError, TextError } from '@holdfast/api/contract/errors'
 import type { JobStatus } from '@holdfast/api/contract/jobs'
+import { inEnglish, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Alerts } from '../alerts.ts'
 import type { Clock } from '../clock.ts'
 import type { Logger } from '../logger.ts'
 import { sentence } from '../sentence.ts'
+import { errorText, truncated, verbatim } from '../texts.ts'
 import { type Backoff, backoffMs } from './backoff.ts'
 
 const jobLimits = {
@@ -19,7 +21,7 @@ const jobLimits = {
 const outageCodes: readonly ErrorCode[] = ['no-quorum', 'read-only', 'disk-full', 'shutting-down']
 
 /** A failure that the part logs and alerts by itself, with better advice. The job lists it and backs off. */
-export class ReportedError extends Error {}
+export class ReportedError extends TextError {}
 
 export interface JobSpec {
   /** Public: it appears in `holdfast node jobs`, the metrics and the alert's code. */
@@ -63,17 +65,22 @@ export class Job {
   #cancelAlertTimer = (): void => {}
   #isRetryRequested = false
   #wasWokenEarly = false
-  #error: string | null = null
+  #error: NodeText | null = null
   #lastSuccessAt: number | null = null
 
   constructor(spec: JobSpec) {
     this.#spec = spec
   }
 
+  /** The error of the last run, if that failed. */
+  get failure(): NodeText | null {
+    return this.#error
+  }
+
   status(): JobStatus {
     const { name, everyMs, leaderOnly = false } = this.#spec
     const isStandby = leaderOnly && !this.#context?.leads()
-    const error = this.#error
+    const error = this.#error && inEnglish(this.#error)
     return { name, lastSuccessAt: this.#lastSuccessAt, error, failures: this.#failures, everyMs, isStandby }
   }
 
@@ -189,7 +196,7 @@ export class Job {
 
   /** Logs failures 1, 2, 4, 8 and so on, because some jobs run several times per second. */
   #record(error: unknown, level: 'debug' | 'warn'): void {
-    this.#error = ((error instanceof Error && error.message) || String(error)).slice(0, jobLimits.errorChars)
+    this.#error = truncated(errorText(error), jobLimits.errorChars)
     const failures = this.#failures
     if ((failures & (failures - 1)) === 0 || (level === 'warn' && this.#failingSince === null))
       this.#context?.logger[level]({ err: error, job: this.#spec.name, failures }, 'a background job failed')
@@ -197,7 +204,7 @@ export class Job {
 
   #raiseAlert(): void {
     const { name, alertLevel = 'warning' } = this.#spec
-    const message = `The background job "${name}" keeps failing: ${sentence(this.#error ?? '')} Fix the cause; the node retries by itself.`
+    const message = msg`The background job "${name}" keeps failing: ${sentence(this.#error ?? verbatim(''))} Fix the cause; the node retries by itself.`
     this.#context?.alerts.raise(alertLevel, `job-failing:${name}`, message)
   }
 

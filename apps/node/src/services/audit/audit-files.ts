@@ -1,7 +1,8 @@
 import type { AuditRow } from '../../data/audit-files/segment-format.ts'
 import type { Part } from '../../data/part.ts'
 import type { StateView } from '../../data/state-view.ts'
-import { AuditSegments, type AuditSegmentsOptions, segmentAlertCodes } from './segments.ts'
+import { AlertSet } from '../../platform/alerts.ts'
+import { AuditSegments, type AuditSegmentsOptions } from './segments.ts'
 
 /** Writes the audit log's files from the rows that the state machine stores. */
 export class AuditFiles implements Part {
@@ -14,6 +15,7 @@ export class AuditFiles implements Part {
     { db, folder, directory, clock, alerts, logger }: StateView,
     onRestored: NonNullable<AuditSegmentsOptions['onRestored']> = () => {},
   ) {
+    const raised = new AlertSet(alerts)
     const rows = db.prepare('SELECT seq, event, hash FROM audit_event WHERE seq >= ? ORDER BY seq LIMIT +?')
     this.segments = new AuditSegments({
       folder: folder.auditFolder,
@@ -22,10 +24,7 @@ export class AuditFiles implements Part {
       onRestored,
       facility: () => directory.settings.get('facility'),
       clock,
-      onAlert: (alert) => {
-        for (const code of segmentAlertCodes) if (code !== alert?.code) alerts.clear(code)
-        if (alert !== null) alerts.raise(alert.level, alert.code, alert.message)
-      },
+      onAlert: (alert) => raised.replace(alert === null ? [] : [alert]),
     })
   }
 

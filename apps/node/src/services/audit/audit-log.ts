@@ -1,3 +1,4 @@
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Authority } from '../../data/authority.ts'
 import type { Listeners } from '../../data/changes.ts'
 import { keptFor } from '../../data/incidents.ts'
@@ -88,7 +89,7 @@ export class AuditLog implements Part {
       incidents.report({
         level: 'warning',
         code: 'audit-restored',
-        message: `${lacked.events} events were missing from the audit files, starting at event ${lacked.fromSeq}, and were restored from the database. Find out who removed them.`,
+        message: msg`${lacked.events} events were missing from the audit files, starting at event ${lacked.fromSeq}, and were restored from the database. Find out who removed them.`,
         keepMs: keptFor.week,
       })
     proposer

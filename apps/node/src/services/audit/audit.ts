@@ -12,6 +12,7 @@ import type {
 import type { Caller, Page } from '@holdfast/api/contract/calls'
 import { isReversed, reversedRangeText } from '@holdfast/api/contract/date-text'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import { type Incidents, keptFor } from '../../data/incidents.ts'
 import type { Log } from '../../log/log.ts'
 import type { Proposer } from '../../log/proposer.ts'
@@ -94,7 +95,7 @@ export class AuditService {
       this.incidents.report({
         level: 'alert',
         code: 'checkpoint-differs',
-        message: `The audit log does not match the checkpoint signed at event ${differsFrom}. Either a snapshot, data folder or backup was restored and later messages are lost, or someone rewrote the log. Investigate the cause.`,
+        message: msg`The audit log does not match the checkpoint signed at event ${differsFrom}. Either a snapshot, data folder or backup was restored and later messages are lost, or someone rewrote the log. Investigate the cause.`,
         keepMs: keptFor.day,
       })
     return verdict

@@ -10,6 +10,7 @@
  */
 
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { joinTexts, msg } from '@holdfast/api/contract/node-text'
 import type { Listeners } from '../../data/changes.ts'
 import type { Proposer } from '../../log/proposer.ts'
 import type { Alerts } from '../../platform/alerts.ts'
@@ -217,7 +218,7 @@ export class Checkpointer {
       alerts.raise(
         'alert',
         'audit-key',
-        `Someone replaced the audit checkpoint signing key of this node (${row.name}). Find the audit.key-published event and check its actor, then restart the node to publish its own key again.`,
+        msg`Someone replaced the audit checkpoint signing key of this node (${row.name}). Find the audit.key-published event and check its actor, then restart the node to publish its own key again.`,
       )
       return false
     }
@@ -359,17 +360,20 @@ export class Checkpointer {
       return
     }
     const names = new Map(state.nodes().map(({ id, name }) => [id, name]))
-    const told = disputes.map(({ node, size }) => `${names.get(node) ?? node} (at ${size} events)`).join(', ')
+    const told = joinTexts(
+      disputes.map(({ node, size }) => msg`${names.get(node) ?? node} (at ${size} events)`),
+      ', ',
+    )
     alerts.raise(
       'alert',
       'audit-disputed',
-      `A node's audit log differs from a checkpoint signed by another node. Nodes that disagree: ${told}. Run 'holdfast audit verify' on every node. Keep the data folder of the node that fails as evidence, and restore that node from another.`,
+      msg`A node's audit log differs from a checkpoint signed by another node. Nodes that disagree: ${told}. Run 'holdfast audit verify' on every node. Keep the data folder of the node that fails as evidence, and restore that node from another.`,
     )
   }
 }
 
 const rewrittenText = (size: number) =>
-  `This node's audit log differs from the checkpoint signed at ${size} events: someone modified it. The node has stopped signing checkpoints. Keep the data folder as evidence, run 'holdfast audit verify', and restore the node from another node or a backup.`
+  msg`This node's audit log differs from the checkpoint signed at ${size} events: someone modified it. The node has stopped signing checkpoints. Keep the data folder as evidence, run 'holdfast audit verify', and restore the node from another node or a backup.`
 
 /** A refusal by the state machine is final; problems of the log are temporary. */
 function isRefusal(error: unknown): boolean {

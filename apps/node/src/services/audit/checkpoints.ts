@@ -5,7 +5,9 @@ import type {
   CheckpointView,
 } from '@holdfast/api/contract/audit'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Listeners } from '../../data/changes.ts'
+import { errorText } from '../../platform/texts.ts'
 import { hashBytes } from '../../state/audit/chain.ts'
 import { readCheckpoint, signaturesOf } from '../../state/audit/checkpoint.ts'
 import { consistencyRanges, inclusionRanges, type LeafRange } from '../../state/audit/merkle.ts'
@@ -51,7 +53,7 @@ export class AuditCheckpoints {
       this.#checkpointer.start()
     } catch (error) {
       logger.error({ err: error }, 'audit: this node cannot sign checkpoints')
-      alerts.raise('warning', 'audit-key', `This node cannot sign checkpoints: ${(error as Error).message}.`)
+      alerts.raise('warning', 'audit-key', msg`This node cannot sign checkpoints: ${errorText(error)}.`)
     }
   }
 

@@ -7,10 +7,12 @@
  */
 
 import { open } from 'node:fs/promises'
-import type { Alert } from '@holdfast/api/contract/overview'
+import { isDeepStrictEqual } from 'node:util'
+import { msg } from '@holdfast/api/contract/node-text'
 import { AuditDamageError } from '../../data/audit-files/errors.ts'
 import { type AuditRow, segmentBytes } from '../../data/audit-files/segment-format.ts'
 import { SegmentTail } from '../../data/audit-files/segment-tail.ts'
+import type { Finding } from '../../platform/alerts.ts'
 import { type Clock, systemClock } from '../../platform/clock.ts'
 import { ensureDir } from '../../platform/files.ts'
 import { backoffMs } from '../../platform/jobs/backoff.ts'
@@ -62,9 +64,7 @@ export interface SegmentsStatus {
   alert: SegmentAlert | null
 }
 
-/** Codes of the alerts raised here. */
-export const segmentAlertCodes = ['audit-not-written', 'audit-ahead', 'audit-damaged'] as const
-type SegmentAlert = Alert & { code: (typeof segmentAlertCodes)[number] }
+type SegmentAlert = Required<Finding>
 
 export class AuditSegments {
   readonly #options: AuditSegmentsOptions
@@ -336,7 +336,7 @@ export class AuditSegments {
       folder: this.#options.folder,
       seq: this.#tail.position.seq,
     })
-    if (this.#alert?.message !== before?.message) this.#options.onAlert?.(this.#alert)
+    if (!isDeepStrictEqual(this.#alert?.message, before?.message)) this.#options.onAlert?.(this.#alert)
   }
 
   async #gather(): Promise<void> {
@@ -363,21 +363,21 @@ function alertOf(
       return {
         level: 'alert',
         code: 'audit-not-written',
-        message: `Audit events are queued in the database and cannot be written to ${folder}: ${why}. Free disk space or repair the folder; writing then resumes automatically.`,
+        message: msg`Audit events are queued in the database and cannot be written to ${folder}: ${why}. Free disk space or repair the folder; writing then resumes automatically.`,
         since,
       }
     case 'ahead':
       return {
         level: 'warning',
         code: 'audit-ahead',
-        message: `The audit files in ${folder} contain events up to ${seq}, but the database does not. If an older database was restored, stop the node, move the folder away and keep it as evidence, then start the node.`,
+        message: msg`The audit files in ${folder} contain events up to ${seq}, but the database does not. If an older database was restored, stop the node, move the folder away and keep it as evidence, then start the node.`,
         since,
       }
     case 'damaged':
       return {
         level: 'alert',
         code: 'audit-damaged',
-        message: `The audit files in ${folder} do not match the database: ${why}. Writing to them has stopped. Run 'holdfast audit verify', stop the node, move the folder away and keep it as evidence, then start the node to rebuild the files from the database.`,
+        message: msg`The audit files in ${folder} do not match the database: ${why}. Writing to them has stopped. Run 'holdfast audit verify', stop the node, move the folder away and keep it as evidence, then start the node to rebuild the files from the database.`,
         since,
       }
     default:

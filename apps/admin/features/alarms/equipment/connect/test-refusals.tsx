@@ -10,7 +10,7 @@ import { FailureAlert } from '../../../../components/failures/failure-alert.tsx'
 import { RelativeTime } from '../../../../components/relative-time.tsx'
 import { api, trpc } from '../../../../lib/api.ts'
 import { nodeNow } from '../../../../lib/clock.ts'
-import { translateText } from '../../../../lib/text/translate-text.ts'
+import { RenderedText } from '../../../../live/use-node-text.ts'
 import { useAllowed } from '../../../../session/use-session.ts'
 import { refreshTokens } from '../../../messaging/tokens/refresh.ts'
 import { dropReasons } from '../../inputs/input-text.ts'
@@ -100,7 +100,9 @@ export function TestRefusals({ protocol, views, program, isNew }: TestRefusalsPr
           </li>
         ))}
         {alerts.map((alert) => (
-          <li key={`${alert.node} ${alert.code}`}>{translateText(alert.message)}</li>
+          <li key={`${alert.node} ${alert.code}`}>
+            <RenderedText text={alert.text ?? alert.message} />
+          </li>
         ))}
       </ul>
       <FailureAlert error={allow.error} />

@@ -1,8 +1,8 @@
 import type { DutyWarning } from '@holdfast/api/contract/duty'
-import type { Alert } from '@holdfast/api/contract/overview'
+import { joinTexts, msg, personValue, timeValue } from '@holdfast/api/contract/node-text'
 import type { Part } from '../../../data/part.ts'
 import type { AlertCode } from '../../../platform/alert-codes.ts'
-import type { Alerts } from '../../../platform/alerts.ts'
+import { AlertSet, type Alerts, type Finding } from '../../../platform/alerts.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import type { DutyRole } from '../../../state/duty/roles.ts'
 import { DutyViews, type DutyViewsOptions } from './duty-views.ts'
@@ -16,31 +16,32 @@ interface DutyAlertsOptions extends DutyViewsOptions {
   leads(): boolean
 }
 
-type Finding = Pick<Alert, 'level' | 'message'> & { code: AlertCode }
-
 /** The leader raises the warnings of the duty roles as alerts. */
 export class DutyAlerts implements Part {
   readonly name = 'duty-alerts'
   readonly jobs = [new Job({ name: 'duty-alerts', everyMs: 5000, run: () => this.#check() })]
   readonly #o: DutyAlertsOptions
+  readonly #raised: AlertSet
   /** The monotonic time at which each finding appeared. */
   #since = new Map<AlertCode, number>()
 
   constructor(options: DutyAlertsOptions) {
     this.#o = options
+    this.#raised = new AlertSet(options.alerts)
   }
 
   #check(): void {
-    const { roster, alerts, clock, leads } = this.#o
+    const { roster, clock, leads } = this.#o
     const [views, now] = [new DutyViews(this.#o), clock.monotonic()]
     const found = (leads() ? roster.roles() : []).flatMap((role) => [
       ...findings(role, views.warnings(role), clock.now()),
     ])
     const since = new Map(found.map(({ code }) => [code, this.#since.get(code) ?? now]))
-    for (const code of this.#since.keys()) if (!since.has(code)) alerts.clear(code)
-    for (const { level, code, message } of found)
-      if (code.startsWith('duty-gap') || now - (since.get(code) ?? now) >= reconnectMs)
-        alerts.raise(level, code, message)
+    this.#raised.replace(
+      found.filter(
+        ({ code }) => code.startsWith('duty-gap') || now - (since.get(code) ?? now) >= reconnectMs,
+      ),
+    )
     this.#since = since
   }
 }
@@ -52,11 +53,11 @@ function* findings(
 ): Generator<Finding> {
   const gap = warnings.find((each) => each.kind === 'gap')
   if (gap !== undefined) {
-    const start = zonedText(gap.from, { name, timeZone })
+    const start = timeValue(gap.from, zonedText(gap.from, { name, timeZone }))
     const message =
       gap.from <= now
-        ? `Nobody holds the duty role "${name}". Add a shift or an override.`
-        : `Nobody is planned for the duty role "${name}" from ${start}. Add a shift or an override.`
+        ? msg`Nobody holds the duty role "${name}". Add a shift or an override.`
+        : msg`Nobody is planned for the duty role "${name}" from ${start}. Add a shift or an override.`
     yield { level: 'warning', code: `duty-gap:${handle}`, message }
   }
   const unreachable = warnings.filter((each) => each.kind === 'unreachable')
@@ -66,13 +67,16 @@ function* findings(
       yield {
         level: 'warning',
         code: `duty-unreachable:${handle}:${person.id}`,
-        message: `${person.displayName} holds the duty role "${name}" now, and has no pager or chat that can sound.`,
+        message: msg`${personValue(person)} holds the duty role "${name}" now, and has no pager or chat that can sound.`,
       }
-  const names = unreachable.map(({ person }) => person.displayName).join(', ')
-  if (names !== '')
+  const names = joinTexts(
+    unreachable.map(({ person }) => personValue(person)),
+    ', ',
+  )
+  if (unreachable.length > 0)
     yield {
       level: 'warning',
       code: `duty-unreachable:${handle}`,
-      message: `These current or next holders of the duty role "${name}" have no pager or chat that can sound: ${names}.`,
+      message: msg`These current or next holders of the duty role "${name}" have no pager or chat that can sound: ${names}.`,
     }
 }

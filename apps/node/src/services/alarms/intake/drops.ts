@@ -1,7 +1,9 @@
 import type { DropReason } from '@holdfast/api/contract/node-config'
+import { inEnglish, joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { Job } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import type { Metrics } from '../../../platform/metrics.ts'
+import { asNodeText, truncated } from '../../../platform/texts.ts'
 import type { Activity } from './activity.ts'
 import type { ProtocolName, Sender } from './alarm.ts'
 import type { InputAlerts } from './input-alerts.ts'
@@ -26,19 +28,19 @@ const levels = {
 export type { DropReason }
 
 /** The explanation in the alert about a known device; null: none of its alarms is lost. The log's detail is not used, because it can quote the input. */
-const causes: Record<Exclude<DropReason, 'not-stored'>, string | null> = {
+const causes: Record<Exclude<DropReason, 'not-stored'>, NodeText | null> = {
   'unknown-sender': null,
-  unauthenticated: 'The SNMPv3 user, password or security level is wrong.',
-  'too-many-connections': 'There are too many connections.',
-  'refused-envelope': 'An SMTP command was refused, or the connection timed out.',
-  malformed: 'The input is unreadable, or the connection failed.',
-  'too-large': 'The input is too large.',
+  unauthenticated: msg`The SNMPv3 user, password or security level is wrong.`,
+  'too-many-connections': msg`There are too many connections.`,
+  'refused-envelope': msg`An SMTP command was refused, or the connection timed out.`,
+  malformed: msg`The input is unreadable, or the connection failed.`,
+  'too-large': msg`The input is too large.`,
   empty: null,
   severity: null,
   repeat: null,
   'rate-limit': null,
-  truncated: 'The text was truncated.',
-  attachment: 'An attachment was not stored.',
+  truncated: msg`The text was truncated.`,
+  attachment: msg`An attachment was not stored.`,
 }
 
 type Origin = Sender & { programId?: string | undefined }
@@ -85,19 +87,24 @@ export class Drops {
   }
 
   /** `detail` is logged and must not contain a secret. */
-  add({ address: sender, protocol, programId }: Origin, reason: DropReason, wholeDetail: string): void {
+  add(
+    { address: sender, protocol, programId }: Origin,
+    reason: DropReason,
+    wholeDetail: string | NodeText,
+  ): void {
     this.#metrics.alarmsDropped(protocol, reason, 1)
     this.#activity.refused({ address: sender, protocol }, reason)
     const keyOf = (address: string) => `${address} ${protocol} ${reason}`
     const address = this.#lines.size < logLimits.lines || this.#lines.has(keyOf(sender)) ? sender : 'others'
-    const detail = wholeDetail.slice(0, logLimits.detailLength)
+    const detail = inEnglish(wholeDetail).slice(0, logLimits.detailLength)
     if (reason === 'unknown-sender') this.#alerts.unknownSender(sender)
-    const cause = reason === 'not-stored' ? detail : causes[reason]
+    const cause =
+      reason !== 'not-stored' ? causes[reason] : truncated(asNodeText(wholeDetail), logLimits.detailLength)
     if (programId !== undefined && cause !== null)
       this.#alerts.dropped(
         programId,
         reason === 'not-stored' ? 'alert' : 'warning',
-        `${sender}, ${protocol}: ${cause}`,
+        joinTexts([`${sender}, ${protocol}`, cause], ': '),
       )
     const earlier = this.#lines.get(keyOf(address))
     const line = { address, protocol, reason, detail, count: (earlier?.count ?? 0) + 1 }

@@ -1,4 +1,6 @@
+import { msg, type NodeText, type TextValue, timeValue } from '@holdfast/api/contract/node-text'
 import * as z from 'zod'
+import type { IncidentReport, Incidents } from '../../../data/incidents.ts'
 import type { AlertCode } from '../../../platform/alert-codes.ts'
 import { AlertSet, type Alerts, type Finding } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
@@ -20,21 +22,19 @@ export const alertLimits = {
   sendersWithOwnAlert: 5,
 } as const
 
-/** A read-only node's error ends with advice for chat users, which is wrong in an alert that outlasts the outage. */
-const chatAdvice = / For now you can read.*/
-
-const incidentSchema = z.object({
+/** Version 0.4.0 kept the incidents in the spool's journal. */
+const formerIncidentSchema = z.object({
   level: z.enum(['alert', 'warning']),
   message: z.string(),
   count: z.number(),
   at: z.number(),
   keepMs: z.number(),
 })
-type Incident = z.infer<typeof incidentSchema>
 
 export interface InputAlertsOptions {
   spool: Spool
   alerts: Pick<Alerts, 'raise' | 'clear'>
+  incidents: Pick<Incidents, 'report' | 'end' | 'adopt'>
   directory: Pick<Directory, 'people'>
   clock: Clock
   hasProgram: (address: string) => boolean
@@ -44,7 +44,7 @@ export interface InputAlertsOptions {
 export class InputAlerts {
   readonly #o: InputAlertsOptions
   /** By alert code. */
-  readonly #incidents: Table<Incident>
+  readonly #formerIncidents: Table<z.infer<typeof formerIncidentSchema>>
   /** The time of the latest input, by address. */
   readonly #unknownSenders: Table<number>
   readonly #senderAlerts: AlertSet
@@ -52,8 +52,18 @@ export class InputAlerts {
   constructor(options: InputAlertsOptions) {
     this.#o = options
     this.#senderAlerts = new AlertSet(options.alerts)
-    this.#incidents = options.spool.journal.table('alert', incidentSchema)
+    this.#formerIncidents = options.spool.journal.table('alert', formerIncidentSchema)
     this.#unknownSenders = options.spool.journal.table('unknown-sender', z.number())
+  }
+
+  /** Call it when the spool is loaded. */
+  adoptFormerIncidents(): void {
+    const rows = [...this.#formerIncidents.rows]
+    if (rows.length === 0) return
+    this.#o.incidents.adopt(
+      rows.map(([code, { at, ...rest }]) => [code, { ...rest, since: at, latestAt: at }]),
+    )
+    for (const [code] of rows) this.#formerIncidents.set(code, null)
   }
 
   /** A device whose address has changed would otherwise lose its alarms unnoticed. */
@@ -68,29 +78,24 @@ export class InputAlerts {
   }
 
   /** @param programId null if the sender is not known */
-  dropped(programId: string | null, level: Incident['level'], cause: string, added = 1): void {
+  dropped(programId: string | null, level: 'alert' | 'warning', cause: NodeText, added = 1): void {
     const name = programId && this.#nameOf(programId)
     const code: AlertCode = `${level === 'alert' ? 'input-dropped' : 'input-refused'}${name ? (`:${name}` as const) : ''}`
-    const count = (this.#incidents.rows.get(code)?.count ?? 0) + added
-    const at = this.#o.clock.now()
-    const outcome = level === 'alert' ? 'dropped' : 'refused or shortened'
-    const message = `Input from ${name ?? 'equipment'} was ${outcome} (${count} in total, the latest at ${utcTime(at)}). ${sentence(cause)} Check the equipment for missed alarms.`
-    this.#incidents.set(code, { level, message, count, at, keepMs: alertLimits.keepDroppedMs })
+    const [sender, at, why] = [name ?? msg`equipment`, exactTime(this.#o.clock.now()), sentence(cause)]
+    const message = (count: number) =>
+      level === 'alert'
+        ? msg`Input from ${sender} was dropped (${count} in total, the latest at ${at}). ${why} Check the equipment for missed alarms.`
+        : msg`Input from ${sender} was refused or shortened (${count} in total, the latest at ${at}). ${why} Check the equipment for missed alarms.`
+    this.#o.incidents.report({ level, code, message, added, keepMs: alertLimits.keepDroppedMs })
   }
 
   update(): void {
-    const { alerts, clock } = this.#o
+    const { incidents } = this.#o
     this.#reportUnknownSenders()
-    const delays = this.#recordDelays()
-    for (const [code, { level, message, at, keepMs }] of this.#incidents.rows) {
-      const current = delays.get(code)
-      if (current !== undefined) alerts.raise('alert', code as AlertCode, current)
-      else if (Math.abs(clock.now() - at) < keepMs) alerts.raise(level, code as AlertCode, message)
-      else {
-        this.#incidents.set(code, null)
-        alerts.clear(code)
-      }
-    }
+    const delays = [...this.#delays()]
+    const waiting = new Set<string>(delays.map(({ code }) => code))
+    incidents.report(...delays)
+    incidents.end((code) => code.startsWith('input-delayed:') && !waiting.has(code))
   }
 
   /** 1 warning lists all addresses. The first ones also have their own, so that an acknowledged alert does not hide the next device. */
@@ -100,14 +105,16 @@ export class InputAlerts {
     for (const [address, at] of rows)
       if (hasProgram(address) || Math.abs(clock.now() - at) >= alertLimits.keepDroppedMs)
         this.#unknownSenders.set(address, null)
-    const others = rows.size < alertLimits.unknownSenders ? '' : ' and possibly others'
     const addresses = [...rows.keys()]
-    const warning = (code: AlertCode, senders: string): Finding => ({
+    const warning = (code: AlertCode, senders: TextValue): Finding => ({
       level: 'warning',
       code,
-      message: `Input from ${senders} was dropped, because no program has the sender's address. If a device has a new address, assign it to its program, and check the device for missed alarms.`,
+      message: msg`Input from ${senders} was dropped, because no program has the sender's address. If a device has a new address, assign it to its program, and check the device for missed alarms.`,
     })
-    const all = (listed: string[]) => listed.join(', ') + others
+    const all = (listed: string[]) =>
+      rows.size < alertLimits.unknownSenders
+        ? listed.join(', ')
+        : msg`${listed.join(', ')} and possibly others`
     const rest = addresses.slice(alertLimits.sendersWithOwnAlert)
     this.#senderAlerts.replace([
       ...(rows.size > 0 ? [warning('input-unknown-sender', all(addresses))] : []),
@@ -118,33 +125,34 @@ export class InputAlerts {
     ])
   }
 
-  /** @returns by alert code, the messages about alarms that are still waiting */
-  #recordDelays(): Map<string, string> {
+  /** 1 report for each program whose alarms are waiting. */
+  *#delays(): Generator<IncidentReport> {
     const { spool, clock } = this.#o
     const before = clock.monotonic() - alertLimits.delayedAfterMs
     const heads = spool
       .lanes()
       .flatMap(({ waiting: [head] }) => (head && head.receivedAt <= before ? head : []))
-    const delays = new Map<string, string>()
     for (const [programId, own] of Map.groupBy(heads, ({ alarm }) => alarm.programId)) {
       const name = this.#nameOf(programId)
-      const code: AlertCode = `input-delayed:${name}`
       const count = own.reduce((sum, { lane }) => sum + lane.waiting.length, 0)
       const { alarm, lane } = own.reduce((a, b) => (b.alarm.no < a.alarm.no ? b : a))
-      const cause = sentence(lane.obstacle?.replace(chatAdvice, '') ?? 'The node cannot store messages.')
-      delays.set(
-        code,
-        `Alarms from ${name} are waiting in the spool (${count}, the oldest from ${alarm.address} since ${utcTime(alarm.at)}). ${cause}`,
-      )
-      const at = clock.now()
-      if (Math.abs(at - (this.#incidents.rows.get(code)?.at ?? -Infinity)) < alertLimits.saveEveryMs) continue
-      const message = `Alarms from ${name} were delayed until about ${utcTime(at)}; none is waiting now. Cause at that time: ${cause}`
-      this.#incidents.set(code, { level: 'warning', message, count, at, keepMs: alertLimits.keepDelayedMs })
+      const cause = sentence(lane.obstacle ?? msg`The node cannot store messages.`)
+      yield {
+        level: 'warning',
+        code: `input-delayed:${name}`,
+        message: msg`Alarms from ${name} were delayed until about ${exactTime(clock.now())}; none is waiting now. Cause at that time: ${cause}`,
+        keepMs: alertLimits.keepDelayedMs,
+        ongoing: {
+          level: 'alert',
+          message: msg`Alarms from ${name} are waiting in the spool (${count}, the oldest from ${alarm.address} since ${exactTime(alarm.at)}). ${cause}`,
+        },
+      }
     }
-    return delays
   }
 
   #nameOf(programId: string): string {
     return this.#o.directory.people.get(programId)?.name ?? programId
   }
 }
+
+const exactTime = (at: number): TextValue => timeValue(at, utcTime(at))

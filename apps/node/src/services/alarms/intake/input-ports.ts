@@ -1,5 +1,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { type InputKey, type InputView, inputKeys, type Platform } from '@holdfast/api/contract/node-config'
+import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
+import { withTexts } from '@holdfast/api/contract/text-fields'
 import type { Config } from '../../../config/config.ts'
 import { ConfigError } from '../../../config/errors.ts'
 import type { SettingsFile } from '../../../config/settings-file.ts'
@@ -22,7 +24,7 @@ type Listen = (key: InputKey, host: string, port: number) => Promise<() => void>
 interface Listener {
   port: number
   close: (() => void) | null
-  error: string | null
+  error: NodeText | null
 }
 
 /** Not an error: gateways may share their settings with the core nodes. */
@@ -94,7 +96,11 @@ export class InputPorts {
 
   stateOf(key: InputKey): Pick<InputView, 'port' | 'state' | 'error'> {
     const { port = 0, error = null } = this.#listeners.get(key) ?? {}
-    return { port, error, state: error !== null ? 'failed' : port === 0 ? 'off' : 'listening' }
+    return {
+      port,
+      ...withTexts({ error }),
+      state: error !== null ? 'failed' : port === 0 ? 'off' : 'listening',
+    }
   }
 
   async #open(key: InputKey, port: number): Promise<Listener> {
@@ -113,8 +119,11 @@ export class InputPorts {
     previous?.close?.()
     this.#listeners.set(key, listener)
     if (listener.error === null && !previous?.error) return
-    const failures = [...this.#listeners].flatMap(([name, { error }]) => (error ? [`${name}: ${error}`] : []))
+    const failures = [...this.#listeners].flatMap(([name, { error }]) =>
+      error ? [joinTexts([name, error], ': ')] : [],
+    )
     if (failures.length === 0) this.#o.alerts.clear(alertCode)
-    else this.#o.alerts.raise('warning', alertCode, `An input receives no alarms. ${failures.join(' ')}`)
+    else
+      this.#o.alerts.raise('warning', alertCode, joinTexts([msg`An input receives no alarms.`, ...failures]))
   }
 }

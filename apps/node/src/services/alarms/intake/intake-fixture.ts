@@ -9,6 +9,9 @@ import type { SourceSettings } from '@holdfast/api/contract/source-rules'
 import type { DeviceRule } from '@holdfast/api/contract/tokens'
 import Database from 'better-sqlite3'
 import { onTestFinished } from 'vitest'
+import { Incidents } from '../../../data/incidents.ts'
+import type { NodeValues } from '../../../data/node-values.ts'
+import { testValues } from '../../../data/node-values-fixture.ts'
 import { Alerts } from '../../../platform/alerts.ts'
 import { IndexedMap } from '../../../platform/indexed-map.ts'
 import { createLogger } from '../../../platform/logger.ts'
@@ -26,6 +29,8 @@ export const tokenLifeMs = 365 * 86_400_000
 
 /** One program in the given channels, and a log that stores each message id once. */
 export class TestFacility {
+  /** Each node's node.db. */
+  readonly #values = new Map<number, NodeValues>()
   readonly clock = new TestClock()
   readonly log: (MessagePost & {
     id: string
@@ -146,6 +151,10 @@ export class TestFacility {
     const metrics = new Metrics()
     const alerts = new Alerts(clock)
     const path = join(this.folder, String(no))
+    const values = this.#values.get(no) ?? testValues(clock)
+    this.#values.set(no, values)
+    const incidents = new Incidents({ alerts, clock, values })
+    incidents.sync()
     const intake = new Intake({
       heartbeats: { heard: () => {} },
       standing: {
@@ -154,6 +163,7 @@ export class TestFacility {
       },
       ...{
         alerts,
+        incidents,
         isEdge,
         folder: { path },
         log: { admit() {}, readIndex: () => reachQuorum().then(catchUp) },
@@ -205,6 +215,7 @@ export class TestFacility {
     }
     const raised = async () => {
       await intake.checkSpool()
+      incidents.sync()
       return alerts
         .list()
         .map(({ level, code, message }) => `${level} ${code} ${message}`)

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { MessagesApi } from '@holdfast/api/contract/messages'
 import { type InputKey, inputKeys, inputKinds } from '@holdfast/api/contract/node-config'
+import { msg } from '@holdfast/api/contract/node-text'
 import type Database from 'better-sqlite3'
 import { readEnvironment } from '../../../config/env.ts'
 import type { Listeners } from '../../../data/changes.ts'
@@ -27,7 +28,7 @@ import { Activity } from './activity.ts'
 import type { ProtocolName } from './alarm.ts'
 import { AlarmPoster, type AlarmPosterOptions } from './alarm-poster.ts'
 import { Drops } from './drops.ts'
-import { InputAlerts } from './input-alerts.ts'
+import { InputAlerts, type InputAlertsOptions } from './input-alerts.ts'
 import { InputPorts, type InputPortsOptions } from './input-ports.ts'
 import { NodeFaults } from './node-faults.ts'
 import type { Protocol, ProtocolIntake } from './protocol.ts'
@@ -52,6 +53,7 @@ const protocols = {
 export interface IntakeOptions
   extends InputPortsOptions,
     Pick<AlarmPosterOptions, 'log' | 'liveAlarms' | 'roster' | 'alarmAges' | 'timeline'>,
+    Pick<InputAlertsOptions, 'incidents'>,
     Pick<SubmitterOptions, 'hasAbsentMember'>,
     Pick<SpoolAnnouncerOptions, 'disk' | 'unstored'> {
   standing: Pick<Standing, 'readOnly' | 'isRemoved'>
@@ -159,7 +161,8 @@ export class Intake implements Part {
 
   async start(): Promise<void> {
     const damaged = await this.spool.load()
-    if (damaged > 0) this.#alerts.dropped(null, 'alert', 'The spool file is damaged.', damaged)
+    this.#alerts.adoptFormerIncidents()
+    if (damaged > 0) this.#alerts.dropped(null, 'alert', msg`The spool file is damaged.`, damaged)
     if (this.#o.isEdge || this.#o.directory.people.size > 0) await this.ports.start()
     this.#dispatcher.start()
   }
@@ -204,7 +207,7 @@ export class Intake implements Part {
       const entry = isWill ? this.#entryAt(address) : this.#heardFrom(address)
       if (entry?.program.status === 'active') return entry
       if (entry === undefined) this.#drops.add(senderAt(address), 'unknown-sender', '')
-      else drop(address, 'not-stored', 'The program is suspended.')
+      else drop(address, 'not-stored', msg`The program is suspended.`)
       return undefined
     }
     const take: ProtocolIntake['take'] = async (alarm, address) => {
@@ -231,7 +234,7 @@ export class Intake implements Part {
       this.#alerts.dropped(
         null,
         'alert',
-        'The UDP receive buffer overflowed. Use TCP, or raise net.core.rmem_max.',
+        msg`The UDP receive buffer overflowed. Use TCP, or raise net.core.rmem_max.`,
         lost,
       )
   }

@@ -1,4 +1,5 @@
 import { once } from 'node:events'
+import { inEnglish, msg } from '@holdfast/api/contract/node-text'
 import type { SMTPServerDataStream, SMTPServerSession } from 'smtp-server'
 import { deviceTls, maxConnections } from './device-server.ts'
 import { alarmOfMail } from './mail-content.ts'
@@ -15,12 +16,13 @@ const mailLimits = {
 } as const
 
 /** Refusals that are counted where they are decided. The library words all others. */
+const busyText = msg`Too many large mails are being received. Try again.`
 const refusals = {
   unknown: [554, 'No device with this address is known.'],
   connections: [421, 'This address has too many connections.'],
   tooLarge: [552, `The mail is larger than ${mailLimits.bytes / 1024 ** 2} MB.`],
   unreadable: [554, 'The mail cannot be parsed.'],
-  busy: [452, 'Too many large mails are being received. Try again.'],
+  busy: [452, inEnglish(busyText)],
   notStored: [451, 'The mail could not be stored. Try again.'],
 } as const
 /** An idle connection keeps a stopped process alive for this long. Waiting mails are confirmed before. */
@@ -101,7 +103,7 @@ class MailReceiver {
         this.#intake.drop(
           remoteAddress,
           stream.sizeExceeded ? 'too-large' : 'not-stored',
-          refusals[refusal][1],
+          stream.sizeExceeded ? refusals.tooLarge[1] : busyText,
         )
         return refusal
       }

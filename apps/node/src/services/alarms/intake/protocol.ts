@@ -1,4 +1,5 @@
 import type { EventEmitter } from 'node:events'
+import type { NodeText } from '@holdfast/api/contract/node-text'
 import type { Logger } from '../../../platform/logger.ts'
 import type { Trust } from '../../../trust/files.ts'
 import type { SnmpCredentials } from '../../../trust/snmp-keys.ts'
@@ -12,7 +13,7 @@ export interface ProtocolIntake {
   /** @returns whether the alarm is on disk: in all of its channels, in an edge node's outbox, or in the spool; also true if a rule ignores it */
   take(alarm: Alarm, address: string): Promise<boolean>
   /** Counts and logs input that is refused. `detail` is logged and must not contain a secret. */
-  drop(address: string, reason: DropReason, detail: string): void
+  drop(address: string, reason: DropReason, detail: string | NodeText): void
   /** The SNMPv3 user of the program with this address. */
   snmpUserAt(address: string): SnmpCredentials | null
 }

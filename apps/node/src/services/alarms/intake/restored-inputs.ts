@@ -1,4 +1,5 @@
 import { inputKeys, inputKinds } from '@holdfast/api/contract/node-config'
+import { msg } from '@holdfast/api/contract/node-text'
 import type Database from 'better-sqlite3'
 import { readRestoredNote } from '../../../data/install-restored.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
@@ -49,7 +50,7 @@ export function restoredInputsCheck({
       alerts.raise(
         'alert',
         'inputs-off',
-        `This restored node misses alarms from equipment, because a backup contains no input ports (${settings}). Turn on every input that the previous node had.`,
+        msg`This restored node misses alarms from equipment, because a backup contains no input ports (${settings}). Turn on every input that the previous node had.`,
       )
   }
 }

@@ -1,6 +1,8 @@
 /** Alerts about alarms that reach nobody. Staff outside the channel read them, so they never contain an alarm's text. */
+
 import { hash } from 'node:crypto'
 import { priorities } from '@holdfast/api/contract/names'
+import { joinTexts, msg, type NodeText, personValue, type TextValue } from '@holdfast/api/contract/node-text'
 import type Database from 'better-sqlite3'
 import type { Standing } from '../../../data/standing.ts'
 import { AlertSet, type Alerts, type Finding } from '../../../platform/alerts.ts'
@@ -36,10 +38,28 @@ export interface AlarmAlertsOptions {
   presence: Pick<Presence, 'reachOf' | 'version'>
 }
 
+/** `place` is a channel's name, or the words for a direct conversation. */
+const problemTexts = {
+  help: (sender, place) =>
+    msg`An alarm from ${sender} in ${place} has a request for help that nobody has taken.`,
+  rollCall: (sender, place) =>
+    msg`An alarm from ${sender} in ${place} is an overdue roll call with missing people.`,
+  incomplete: (sender, place) =>
+    msg`An alarm from ${sender} in ${place} is overdue, and not everyone has acknowledged it.`,
+  lastStep: (sender, place) =>
+    msg`An alarm from ${sender} in ${place} is unacknowledged after its last escalation step.`,
+  noRecipients: (sender, place) =>
+    msg`An alarm from ${sender} in ${place} reached nobody: it has no recipients and nobody to escalate to.`,
+  overdue: (sender, place) =>
+    msg`An alarm from ${sender} in ${place} is overdue, and has nobody to escalate to.`,
+  unreachable: (sender, place) =>
+    msg`An alarm from ${sender} in ${place} rings nobody: no recipient is reachable, and it has nobody to escalate to.`,
+} satisfies Record<string, (sender: TextValue, place: TextValue) => NodeText>
+
 interface Problem {
   current: BoardAlarm
   chain: Chain
-  problem: string
+  problem: keyof typeof problemTexts
 }
 
 export class AlarmAlerts {
@@ -106,20 +126,22 @@ export class AlarmAlerts {
 
   *#emptySteps(plan: EscalationPlan): Generator<Finding> {
     for (const { id, name, kind, archivedAt } of this.#o.directory.channels.values()) {
-      if (kind === 'direct' || archivedAt !== null) continue
+      if (kind === 'direct' || name === null || archivedAt !== null) continue
       const empty = plan
         .stepsOf(id)
         .flatMap(({ isEmpty, round }, index) => (isEmpty && round === 0 ? index + 1 : []))
       const { directory } = this.#o
       const authors = Object.values(directory.settings.get(`alarms.policy.${id}`).authors ?? {})
       if (authors.some((author) => firstEscalated(directory, id, author) === Infinity)) {
-        const message = `Escalation targets of #${name} are skipped, because the administrator who added them can no longer read the channel. A manager of the channel can restore them by saving its alarm settings.`
+        const message = msg`Escalation targets of #${name} are skipped, because the administrator who added them can no longer read the channel. A manager of the channel can restore them by saving its alarm settings.`
         yield { level: 'alert', code: `escalation-empty:${name}`, message }
         continue
       }
       if (empty.length === 0) continue
-      const [steps, reach, are] = empty.length === 1 ? ['step', 'reaches', 'is'] : ['steps', 'reach', 'are']
-      const message = `Escalation ${steps} ${empty.join(', ')} of #${name} ${reach} nobody and ${are} skipped. A manager of the channel can correct the targets in its alarm settings.`
+      const message =
+        empty.length === 1
+          ? msg`Escalation step ${empty.join()} of #${name} reaches nobody and is skipped. A manager of the channel can correct the targets in its alarm settings.`
+          : msg`Escalation steps ${empty.join(', ')} of #${name} reach nobody and are skipped. A manager of the channel can correct the targets in its alarm settings.`
       yield { level: 'alert', code: `escalation-empty:${name}`, message }
     }
   }
@@ -134,7 +156,7 @@ export class AlarmAlerts {
     const senders = [...groups.values()].flatMap((all) =>
       all.length < alertLimits.flood ? [] : (directory.people.get(all[0]?.ref.from ?? '')?.name ?? []),
     )
-    const message = `At least ${alertLimits.flood} alarms from ${[...new Set(senders)].join(', ')} are open in a channel. Beyond ${alarmLimits.openAlarms}, the oldest expire unacknowledged.`
+    const message = msg`At least ${alertLimits.flood} alarms from ${[...new Set(senders)].join(', ')} are open in a channel. Beyond ${alarmLimits.openAlarms}, the oldest expire unacknowledged.`
     if (senders.length > 0) yield { level: 'alert', code: 'alarm-flood', message }
   }
 
@@ -145,16 +167,17 @@ export class AlarmAlerts {
     for (const [channelId, all] of Map.groupBy(found, ({ current }) => current.ref.channel)) {
       const channel = directory.channels.get(channelId)
       const name = channel?.kind === 'direct' ? null : channel?.name
-      const others = all.length > 1 ? ` ${all.length} are unanswered there.` : ''
+      const place = name ? `#${name}` : msg`a direct conversation`
       for (const { current, chain, problem } of all.filter(
         (_, n) => n === 0 || n >= all.length - alertLimits.newest,
       )) {
-        const sender = directory.people.get(current.ref.from)?.displayName
+        const sender = directory.people.get(current.ref.from)
+        const text = problemTexts[problem](sender ? personValue(sender) : current.ref.from, place)
         const isUrgent = priorities[current.alarm.priority] === 'urgent' || chain.help !== null
         yield {
           level: isUrgent ? 'alert' : 'warning',
           code: `alarm-unanswered:${name ?? channelId}:${hash('sha256', chain.timer).slice(0, 8)}`,
-          message: `An alarm from ${sender} in ${name ? `#${name}` : 'a direct conversation'} ${problem}.${others}`,
+          message: all.length > 1 ? joinTexts([text, msg`${all.length} are unanswered there.`]) : text,
         }
       }
     }
@@ -178,24 +201,21 @@ export class AlarmAlerts {
     { timer, hasStarted, help }: Chain,
     plan: EscalationPlan,
     hasSteps: boolean,
-  ): string | null {
+  ): Problem['problem'] | null {
     const { ages, directory, presence } = this.#o
     const { alarm, ref } = current
-    if (help !== null) return 'has a request for help that nobody has taken'
+    if (help !== null) return 'help'
     if (alarm.taken !== null) {
       if (!hasStarted || alarm.ack.from === 'any') return null
-      return alarm.ack.rollCall
-        ? 'is an overdue roll call with missing people'
-        : 'is overdue, and not everyone has acknowledged it'
+      return alarm.ack.rollCall ? 'rollCall' : 'incomplete'
     }
-    if (hasSteps) return 'is unacknowledged after its last escalation step'
-    if (plan.missing(current).next().done)
-      return 'reached nobody: it has no recipients and nobody to escalate to'
-    if (hasStarted) return 'is overdue, and has nobody to escalate to'
+    if (hasSteps) return 'lastStep'
+    if (plan.missing(current).next().done) return 'noRecipients'
+    if (hasStarted) return 'overdue'
     if (ages.ageMs(timer) < alertLimits.patienceMs) return null
     const channel = directory.channels.get(ref.channel)
     for (const personNo of plan.missing(current))
       if (presence.reachOf(directory.peopleByNo.get(personNo)?.id ?? '', channel) !== null) return null
-    return 'rings nobody: no recipient is reachable, and it has nobody to escalate to'
+    return 'unreachable'
   }
 }

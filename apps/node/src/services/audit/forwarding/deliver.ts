@@ -8,6 +8,7 @@
  *
  * Any other ending fails the whole batch.
  */
+
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises'
 import { connect } from 'node:tls'
 import {
@@ -16,9 +17,10 @@ import {
   logServerAddress,
 } from '@holdfast/api/contract/audit-forwarding'
 import type { Clock } from '../../../platform/clock.ts'
+import { wording } from '../../../platform/texts.ts'
 import { certificateProblem } from '../../../trust/certificate-problem.ts'
 import { tlsClientOptions } from '../../../trust/tls-client.ts'
-import { closedProblem, type Phase, socketProblem, timeoutProblem } from './problems.ts'
+import { closedProblem, type Phase, type Problem, socketProblem, timeoutProblem } from './problems.ts'
 
 export interface DeliveryOptions {
   clock: Pick<Clock, 'now'>
@@ -39,7 +41,7 @@ export async function deliver(
 ): Promise<LogServerProblem | null> {
   const { host, port, ca } = server
   const address = logServerAddress(server)
-  const { promise: outcome, resolve, reject } = Promise.withResolvers<LogServerProblem | null>()
+  const { promise: outcome, resolve, reject } = Promise.withResolvers<Problem | null>()
   let phase: Phase = 'connect'
   let isClosing = false
   signal.throwIfAborted()
@@ -72,7 +74,8 @@ export async function deliver(
     transfer().catch(reject)
   })
   try {
-    return await outcome
+    const problem = await outcome
+    return problem && { code: problem.code, ...wording(problem.message) }
   } finally {
     clearTimeout(timer)
     signal.removeEventListener('abort', abort)

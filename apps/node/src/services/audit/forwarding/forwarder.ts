@@ -4,9 +4,11 @@ import {
   type LogServerProblem,
   logServerAddress,
 } from '@holdfast/api/contract/audit-forwarding'
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { backoffMs } from '../../../platform/jobs/backoff.ts'
+import { textOf } from '../../../platform/texts.ts'
 import type { ForwardingConfig, ForwardingProgress } from '../../../state/audit/forwarding.ts'
 
 export const forwardingLimits = {
@@ -105,7 +107,7 @@ export class Forwarder {
       alerts.raise(
         'warning',
         alertCode,
-        `Audit forwarding is failing (backlog: ${this.#o.head() - position}). ${failure.message} The events are kept and retried.`,
+        msg`Audit forwarding is failing (backlog: ${this.#o.head() - position}). ${textOf(failure)} The events are kept and retried.`,
       )
   }
 }

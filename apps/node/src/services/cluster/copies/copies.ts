@@ -2,6 +2,7 @@ import { createHmac } from 'node:crypto'
 import type { Caller, Origin } from '@holdfast/api/contract/calls'
 import type { CopiesApi, CopyFacts, CopyFactsInput, CopyView } from '@holdfast/api/contract/copies'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import * as z from 'zod'
 import type { Authority } from '../../../data/authority.ts'
 import { copyHold as code } from '../../../data/holds.ts'
@@ -271,9 +272,9 @@ export class Copies implements CopiesApi, Part {
     core.alerts.raise(
       'alert',
       code,
-      `A copy of this node is running at ${address}. The copy is read-only, and this node stays active. Stop the copy, or give it a new identity there${
-        this.#o.leave === null ? '. To keep the copy instead, confirm that on the copy' : ''
-      }.`,
+      this.#o.leave === null
+        ? msg`A copy of this node is running at ${address}. The copy is read-only, and this node stays active. Stop the copy, or give it a new identity there. To keep the copy instead, confirm that on the copy.`
+        : msg`A copy of this node is running at ${address}. The copy is read-only, and this node stays active. Stop the copy, or give it a new identity there.`,
     )
   }
 

@@ -6,7 +6,7 @@ import { heartbeatsKind } from '../../../edge/link/protocol.ts'
 import { encode, type FromBeside, type Outcome, type ToBeside } from '../../../log/beside/protocol.ts'
 import type { Log, Settle } from '../../../log/log.ts'
 import type { AlertCode } from '../../../platform/alert-codes.ts'
-import type { Alerts } from '../../../platform/alerts.ts'
+import { AlertSet, type Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { textOf } from '../../../platform/texts.ts'
 import type { Heartbeats } from '../../alarms/heartbeats/heartbeats.ts'
@@ -42,13 +42,14 @@ export class ProcessLink {
   isReady = false
   readonly #o: ProcessLinkOptions
   readonly #name: string
-  readonly #raised = new Set<string>()
+  readonly #raised: AlertSet
   /** Whether it hears of every commit. */
   #hasBegun = false
   #outcomes: Outcome[] = []
 
   constructor(options: ProcessLinkOptions) {
     this.#o = options
+    this.#raised = new AlertSet(options.alerts)
     this.services = options.services
     this.#name = options.services.join()
   }
@@ -97,7 +98,7 @@ export class ProcessLink {
     this.#o.presence.unfollow(this.#name)
     this.#o.typing.edges.delete(this.#name)
     this.#o.nodeJobs.workers.delete(this.#name)
-    for (const code of this.#raised) this.#o.alerts.clear(code)
+    this.#raised.replace([])
   }
 
   #propose(command: string, settle: Settle, who: string | undefined): void {
@@ -137,12 +138,8 @@ export class ProcessLink {
   }
 
   #alerted({ code, alert }: Extract<FromBeside, { t: 'alert' }>): void {
-    if (alert === null) {
-      if (this.#raised.delete(code)) this.#o.alerts.clear(code)
-      return
-    }
-    this.#raised.add(code)
-    this.#o.alerts.raise(alert.level, code as AlertCode, textOf(alert))
+    if (alert === null) this.#raised.clear(code as AlertCode)
+    else this.#raised.raise({ level: alert.level, code: code as AlertCode, message: textOf(alert) })
   }
 
   #say(message: ToBeside): void {

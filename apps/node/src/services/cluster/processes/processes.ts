@@ -2,6 +2,7 @@ import { mkdirSync, rmSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { closeCodes } from '@holdfast/api/contract/frames'
+import { msg } from '@holdfast/api/contract/node-text'
 import { type WebSocket, WebSocketServer } from 'ws'
 import { services as allServices, type Config, type Service } from '../../../config/config.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
@@ -184,7 +185,7 @@ export class Processes implements Part {
       alerts.raise(
         'alert',
         'services',
-        `No process of this node runs these services: ${missing.join(', ')}. Start the worker processes that are configured for them.`,
+        msg`No process of this node runs these services: ${missing.join(', ')}. Start the worker processes that are configured for them.`,
       )
   }
 }

@@ -1,6 +1,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { inEnglish } from '@holdfast/api/contract/node-text'
+import { msg } from '@holdfast/api/contract/node-text'
 import { formatSharedAddress, type SharedAddressApi } from '@holdfast/api/contract/shared-address'
+import { withTexts } from '@holdfast/api/contract/text-fields'
 import type { Part } from '../../../data/part.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import { AlertSet, type Alerts, type Finding } from '../../../platform/alerts.ts'
@@ -20,7 +21,7 @@ export function dormantAddressPart({ directory, proposer, alerts }: Options): Pa
   const findings = (): Finding[] => {
     const address = stored()?.address
     if (address === undefined || isRestoreDrill(directory)) return []
-    const message = `No node holds the shared address ${address}, so its clients and equipment cannot connect. Create the cluster again (1 node suffices), or remove the shared address.`
+    const message = msg`No node holds the shared address ${address}, so its clients and equipment cannot connect. Create the cluster again (1 node suffices), or remove the shared address.`
     return [{ level: 'alert', code: 'shared-address', message }]
   }
   const raised = new AlertSet(alerts)
@@ -31,13 +32,12 @@ export function dormantAddressPart({ directory, proposer, alerts }: Options): Pa
   const sharedAddress: SharedAddressApi = {
     get: () => {
       const shared = stored()
-      const problems = findings().map(({ message }) => inEnglish(message))
       return {
         address: shared && formatSharedAddress(shared),
         url: null,
         holders: [],
         nodes: [],
-        problems,
+        ...withTexts({ problems: findings().map(({ message }) => message) }),
         tests: [],
       }
     },

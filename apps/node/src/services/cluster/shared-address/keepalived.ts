@@ -1,5 +1,6 @@
 import { chmodSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { AppliancePaths } from '../../../machine/paths.ts'
 import {
   type AddressFiles,
@@ -7,6 +8,7 @@ import {
   addressFiles,
 } from '../../../machine/shared-address/files.ts'
 import { interfaceIndex, ownInterfaces } from '../../../platform/addresses.ts'
+import { verbatim } from '../../../platform/texts.ts'
 import { withdrawn } from './priority.ts'
 
 /** keepalived runs its check every second. */
@@ -49,12 +51,12 @@ export class Keepalived {
   }
 
   /** The reason why this machine cannot run keepalived; null: it can. */
-  get unsupported(): string | null {
+  get unsupported(): NodeText | null {
     if (!existsSync(this.#paths.sharedAddress))
-      return 'Only the appliance and the Debian package can hold a shared address. Use a load balancer for containers.'
+      return msg`Only the appliance and the Debian package can hold a shared address. Use a load balancer for containers.`
     return existsSync(this.#paths.keepalivedProgram) && existsSync(this.#paths.arpingProgram)
       ? null
-      : 'keepalived or arping is not installed. Run: apt install keepalived iputils-arping'
+      : msg`keepalived or arping is not installed. Run: apt install keepalived iputils-arping`
   }
 
   get isRunning(): boolean {
@@ -63,9 +65,10 @@ export class Keepalived {
     return uptimeSeconds() - this.#checkedAt < checkedWithinSeconds
   }
 
-  get problem(): string | null {
+  get problem(): NodeText | null {
     const problem = read(this.#files.problem).slice(0, 300)
-    return problem || (this.isRunning ? null : 'keepalived is not running.')
+    if (problem !== '') return verbatim(problem)
+    return this.isRunning ? null : msg`keepalived is not running.`
   }
 
   request(request: AddressRequest | null): void {

@@ -1,4 +1,5 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { formatSharedAddress, type SharedAddress } from '@holdfast/api/contract/shared-address'
 import type { Config } from '../../../config/config.ts'
 import type { Parts } from '../../../data/part.ts'
@@ -64,19 +65,21 @@ export class Participant {
   }
 
   /** The reason why this member cannot hold the address, apart from keepalived's state; null: it can. */
-  obstacle(shared: SharedAddress): string | null {
+  obstacle(shared: SharedAddress): NodeText | null {
     const { directory, nodeId, config, keepalived } = this.#o
     const own = candidatesFor(directory, shared).find(({ id }) => id === nodeId)?.address
     if (own === undefined)
-      return `Its cluster address ${directory.nodes.get(nodeId)?.address} is not in the subnet of ${formatSharedAddress(shared)}.`
-    if (!wildcards.includes(config.host)) return `It listens only on ${config.host}. Remove the setting host.`
+      return msg`Its cluster address ${directory.nodes.get(nodeId)?.address ?? '?'} is not in the subnet of ${formatSharedAddress(shared)}.`
+    if (!wildcards.includes(config.host))
+      return msg`It listens only on ${config.host}. Remove the setting host.`
     const card = Object.values(ownInterfaces())
       .flat()
       .find((each) => each?.address === own)
     if (card !== undefined && card.cidr !== `${own}/${shared.prefix}`)
-      return `Its address is ${card.cidr}; the shared address needs the same prefix length.`
+      return msg`Its address is ${card.cidr ?? own}; the shared address needs the same prefix length.`
     return (
-      keepalived.unsupported ?? (card === undefined ? `No network interface has its address ${own}.` : null)
+      keepalived.unsupported ??
+      (card === undefined ? msg`No network interface has its address ${own}.` : null)
     )
   }
 

@@ -1,8 +1,13 @@
 /** Each member's report on the shared address, and the conclusions from all of them. */
+
 import { type InputKey, inputKeys, inputKinds } from '@holdfast/api/contract/node-config'
+import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
+import { optionalNodeText } from '@holdfast/api/contract/node-text-schema'
 import { handoverTestSchema, type SharedAddressNode } from '@holdfast/api/contract/shared-address'
+import { withTexts } from '@holdfast/api/contract/text-fields'
 import * as z from 'zod'
 import type { Finding } from '../../../platform/alerts.ts'
+import { conjunction } from '../../../platform/texts.ts'
 
 const port = z.int().min(0).max(65_535)
 
@@ -13,6 +18,7 @@ export const reportSchema = z.object({
   isWritable: z.boolean(),
   /** The reason why it cannot take the address. */
   problem: z.string().max(500).nullable(),
+  problemText: optionalNodeText,
   httpsPort: port,
   /** The listening port of each input; 0: off. */
   inputs: z.record(z.string().max(40), port),
@@ -31,9 +37,9 @@ export interface Member {
 
 export function nodeView({ id: nodeId, name, report }: Member): SharedAddressNode {
   if (report === null) return { nodeId, name, state: 'unreachable', problem: null }
-  const { isHolder, isWritable, problem } = report
+  const { isHolder, isWritable, problem, problemText } = report
   const state = isHolder ? 'holder' : problem !== null ? 'unavailable' : isWritable ? 'standby' : 'read-only'
-  return { nodeId, name, state, problem }
+  return { nodeId, name, state, ...withTexts({ problem: problemText ?? problem }) }
 }
 
 export const holdersOf = (members: readonly Member[]): Member[] =>
@@ -48,35 +54,36 @@ export function findingsOf(address: string, members: readonly Member[]): Finding
       code: 'shared-address',
       message:
         holders.length === 0
-          ? `No node holds the shared address ${address}, so its clients and equipment cannot connect. See the Nodes page.`
-          : `${holders.join(' and ')} hold the shared address ${address} at the same time. Allow VRRP (IP protocol 112) between the nodes.`,
+          ? msg`No node holds the shared address ${address}, so its clients and equipment cannot connect. See the Nodes page.`
+          : msg`${conjunction(holders)} hold the shared address ${address} at the same time. Allow VRRP (IP protocol 112) between the nodes.`,
     })
   for (const { name, isCandidate, report } of members)
     if (isCandidate && report?.problem)
       findings.push({
         level: 'warning',
         code: `shared-address-node:${name}`,
-        message: `${name} cannot take over the shared address ${address}. ${report.problem}`,
+        message: msg`${name} cannot take over the shared address ${address}. ${report.problemText ?? report.problem}`,
       })
   const differences = portDifferences(members)
   if (differences.length > 0)
     findings.push({
       level: 'alert',
       code: 'shared-address-inputs',
-      message: `The nodes' ports differ, so alarms sent to ${address} can be lost. ${differences.join(' ')} Use the same ports on every node.`,
+      message: msg`The nodes' ports differ, so alarms sent to ${address} can be lost. ${joinTexts(differences)} Use the same ports on every node.`,
     })
   return findings
 }
 
-function portDifferences(members: readonly Member[]): string[] {
+function portDifferences(members: readonly Member[]): NodeText[] {
   const reports = members.flatMap(({ name, isCandidate, report }) =>
     isCandidate && report !== null ? [{ name, report }] : [],
   )
-  const compare = (title: string, portOf: (report: Report) => number): string[] => {
+  const compare = (title: string, portOf: (report: Report) => number): NodeText[] => {
     if (new Set(reports.map(({ report }) => portOf(report))).size < 2) return []
-    return [
-      `${title}: ${reports.map(({ name, report }) => `${name} ${portOf(report) || 'off'}`).join(', ')}.`,
-    ]
+    const ports = reports.map(({ name, report }) =>
+      portOf(report) === 0 ? msg`${name} off` : `${name} ${portOf(report)}`,
+    )
+    return [joinTexts([`${title}: `, joinTexts(ports, ', '), '.'], '')]
   }
   const compareInput = (key: InputKey) => {
     const { protocol } = inputKinds[key]

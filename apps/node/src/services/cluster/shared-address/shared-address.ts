@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { inEnglish } from '@holdfast/api/contract/node-text'
+import { inEnglish, msg, type NodeText } from '@holdfast/api/contract/node-text'
+import { optionalNodeText } from '@holdfast/api/contract/node-text-schema'
 import { quorumOf } from '@holdfast/api/contract/quorum'
 import {
   formatSharedAddress,
@@ -14,6 +15,7 @@ import {
   type SharedAddressView,
   sharedAddressSchema,
 } from '@holdfast/api/contract/shared-address'
+import { withTexts } from '@holdfast/api/contract/text-fields'
 import * as z from 'zod'
 import { readEnvironment } from '../../../config/env.ts'
 import { memberCall, noResult } from '../../../data/calls/definition.ts'
@@ -50,7 +52,11 @@ const alertAfterMs = 15_000
 const checkCall = memberCall(
   'shared-address.check',
   z.object({ shared: sharedAddressSchema, shouldProbe: z.boolean() }),
-  z.object({ obstacle: z.string().max(500).nullable(), isInUse: z.boolean() }),
+  z.object({
+    obstacle: z.string().max(500).nullable(),
+    obstacleText: optionalNodeText,
+    isInUse: z.boolean(),
+  }),
   { feature: 'sharedAddress', timeoutMs: 15_000 },
 )
 const testCall = memberCall('shared-address.test', z.object({ id: z.uuid() }), noResult, {
@@ -107,7 +113,8 @@ export class SharedAddressService implements Part, SharedAddressApi {
     nodeCalls.handle(checkCall, async ({ shared, shouldProbe }) => {
       const obstacle = this.#participant.obstacle(shared)
       return {
-        obstacle,
+        obstacle: obstacle && inEnglish(obstacle),
+        obstacleText: obstacle ?? undefined,
         isInUse: obstacle === null && shouldProbe && (await isInUse(shared.address)),
       }
     })
@@ -131,7 +138,7 @@ export class SharedAddressService implements Part, SharedAddressApi {
       url: new URL(httpsUrl(shared.address, this.#o.httpsPort())).origin,
       holders: holdersOf(members).map(({ name }) => name),
       nodes: members.map(nodeView),
-      problems: findingsOf(shared.address, members).map(({ message }) => inEnglish(message)),
+      ...withTexts({ problems: findingsOf(shared.address, members).map(({ message }) => message) }),
       tests: members.flatMap(({ report }) => report?.test ?? []),
     }
   }
@@ -189,12 +196,12 @@ export class SharedAddressService implements Part, SharedAddressApi {
         const answer = await nodeCalls.call(checkCall, id, { shared, shouldProbe }).catch((error) => {
           if (error instanceof HoldfastError && error.code === 'conflict') throw error
         })
-        return answer ? [{ ...answer, name: directory.nodes.get(id)?.name }] : []
+        return answer ? [{ ...answer, name: directory.nodes.get(id)?.name ?? id }] : []
       }),
     ).then((lists) => lists.flat())
     if (answers.length === 0) conflict('No node in that subnet responded.')
-    for (const { name, obstacle } of answers)
-      if (obstacle !== null) refuse(`${name} cannot hold this address. ${obstacle}`)
+    for (const { name, obstacle, obstacleText } of answers)
+      if (obstacle !== null) refuse(msg`${name} cannot hold this address. ${obstacleText ?? obstacle}`)
     if (answers.some((answer) => answer.isInUse))
       refuse(`Another device uses ${shared.address}. Choose an unused address outside the DHCP range.`)
   }
@@ -231,7 +238,8 @@ export class SharedAddressService implements Part, SharedAddressApi {
       address: shared.address,
       isHolder,
       isWritable,
-      problem,
+      problem: problem && inEnglish(problem),
+      problemText: problem ?? undefined,
       httpsPort: httpsPort(),
       inputs: parts.status().inputPorts,
       test: this.#test,
@@ -278,7 +286,7 @@ export class SharedAddressService implements Part, SharedAddressApi {
 
 const canTakeOver = ({ report }: Member): boolean => report?.isWritable === true && report.problem === null
 
-function refuse(message: string): never {
+function refuse(message: string | NodeText): never {
   throw new HoldfastError('bad-request', message)
 }
 

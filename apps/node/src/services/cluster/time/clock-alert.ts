@@ -1,4 +1,6 @@
+import { durationValue, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { sameTimeMs } from '@holdfast/api/contract/time'
+import { utcValue } from '../../../platform/alerts.ts'
 
 const dayMs = 86_400_000
 /** A machine that seems to have been off for longer may have a wrong clock, which dates all that is written now. */
@@ -16,7 +18,7 @@ export interface ClockFacts {
 
 export interface ClockAlert {
   level: 'info' | 'warning' | 'alert'
-  message: string
+  message: NodeText
 }
 
 /** What a person has to know about the clocks; null: nothing. */
@@ -24,26 +26,25 @@ export function clockAlert({ facility, clocks, own, certain, keepsSome }: ClockF
   if (Math.abs(own - clocks) > sameTimeMs)
     return {
       level: 'alert',
-      message: `This machine's clock shows ${utc(own)}, but most nodes show ${utc(clocks)}. Set the clock under Settings > Clock or on the machine.`,
+      message: msg`This machine's clock shows ${utcValue(own)}, but most nodes show ${utcValue(clocks)}. Set the clock under Settings > Clock or on the machine.`,
     }
   if (Math.abs(clocks - facility) > sameTimeMs)
     return {
       level: 'alert',
-      message: `The clock shows ${utc(clocks)}, but the latest messages are dated ${utc(facility)}. Set the clock if it is wrong, or confirm it under Settings > Clock or with: holdfast time confirm`,
+      message: msg`The clock shows ${utcValue(clocks)}, but the latest messages are dated ${utcValue(facility)}. Set the clock if it is wrong, or confirm it under Settings > Clock or with: holdfast time confirm`,
     }
   const behindMs = facility - certain
+  const days = Math.round(behindMs / dayMs)
+  const behind = durationValue(days * dayMs, `${days} d`)
   if (behindMs > doubtedOffMs)
     return {
       level: 'warning',
-      message: `The clock shows ${utc(clocks)}, ${Math.round(behindMs / dayMs)} d after this machine was switched off. New messages get this date. Set the clock if it is wrong, or confirm it under Settings > Clock or with: holdfast time confirm`,
+      message: msg`The clock shows ${utcValue(clocks)}, ${behind} after this machine was switched off. New messages get this date. Set the clock if it is wrong, or confirm it under Settings > Clock or with: holdfast time confirm`,
     }
   if (keepsSome && behindMs > dayMs)
     return {
       level: 'info',
-      message: `Old messages are kept ${Math.round(behindMs / dayMs)} d longer because the time has not been confirmed since this machine was switched off. Confirm it under Settings > Clock or with: holdfast time confirm`,
+      message: msg`Old messages are kept ${behind} longer because the time has not been confirmed since this machine was switched off. Confirm it under Settings > Clock or with: holdfast time confirm`,
     }
   return null
 }
-
-export const utc = (atMs: number): string =>
-  `${new Date(atMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`

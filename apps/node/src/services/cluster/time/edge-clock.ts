@@ -1,7 +1,8 @@
+import { inEnglish, msg } from '@holdfast/api/contract/node-text'
 import type { Host } from '../../../data/host.ts'
 import type { Part } from '../../../data/part.ts'
+import { utcValue } from '../../../platform/alerts.ts'
 import { Job } from '../../../platform/jobs/job.ts'
-import { utc } from './clock-alert.ts'
 
 const lookEveryMs = 5000
 
@@ -12,10 +13,10 @@ export function edgeClock({ clock, alerts, logger }: Pick<Host, 'clock' | 'alert
     const wasOff = isOff
     isOff = clock.offMs !== 0
     if (!isOff) return alerts.clear('clock')
-    const message = `This machine's clock shows ${utc(clock.read)}, but the facility's time is ${utc(clock.now())}. Set the clock if it is wrong. If it is off by 1 year or more, the link to the core may fail.`
+    const message = msg`This machine's clock shows ${utcValue(clock.read)}, but the facility's time is ${utcValue(clock.now())}. Set the clock if it is wrong. If it is off by 1 year or more, the link to the core may fail.`
     alerts.raise('warning', 'clock', message)
     // While the line is there, people are shown the alerts of home.
-    if (!wasOff) logger.warn(message)
+    if (!wasOff) logger.warn(inEnglish(message))
   }
   return { name: 'time', jobs: [new Job({ name: 'clock', everyMs: lookEveryMs, run: look })] }
 }

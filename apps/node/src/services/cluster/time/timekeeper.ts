@@ -1,5 +1,6 @@
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import { sameTimeMs, type TimeApi, type TimeInput, type TimeView } from '@holdfast/api/contract/time'
 import type { Authority } from '../../../data/authority.ts'
 import type { Listeners } from '../../../data/changes.ts'
@@ -8,12 +9,13 @@ import { clockSetAtMachine, requestClock, timeServerState } from '../../../machi
 import { type AppliancePaths, appliancePaths } from '../../../machine/paths.ts'
 import { installs } from '../../../machine/release.ts'
 import { type RunTool, runTool } from '../../../machine/tools.ts'
+import { utcValue } from '../../../platform/alerts.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
 import { retentionDaysOf } from '../../../state/facility-settings.ts'
 import { filesKeptFrom } from '../../../state/file-rules.ts'
 import type { SettingKey } from '../../../state/settings/table.ts'
-import { clockAlert, utc } from './clock-alert.ts'
+import { clockAlert } from './clock-alert.ts'
 
 const lookEveryMs = 5000
 const askServerEveryMs = 60_000
@@ -101,7 +103,7 @@ export class Timekeeper implements TimeApi {
     if (Math.abs(said - at) > sameTimeMs)
       throw new HoldfastError(
         'conflict',
-        `The node's clock shows ${utc(said)}, not ${utc(at)}. Set the clock first.`,
+        msg`The node's clock shows ${utcValue(said)}, not ${utcValue(at)}. Set the clock first.`,
       )
     await proposer.propose('time.confirm', callerActor(caller), { at: Math.round(said) })
     return this.read()

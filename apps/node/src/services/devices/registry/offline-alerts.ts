@@ -1,7 +1,8 @@
+import { durationValue, msg, type NodeText, personValue } from '@holdfast/api/contract/node-text'
 import type { Row } from '@holdfast/db'
 import type { Database, Statement } from 'better-sqlite3'
 import type { AlertCode } from '../../../platform/alert-codes.ts'
-import type { Alerts } from '../../../platform/alerts.ts'
+import { AlertSet, type Alerts, type Finding } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { wasShownOn } from '../../../state/apply/places.ts'
@@ -37,7 +38,7 @@ export class OfflineAlerts {
   readonly name = 'offline-alerts'
   readonly #o: OfflineAlertsOptions
   readonly #watched: Statement<[], Watched>
-  #raised = new Set<AlertCode>()
+  readonly #raised: AlertSet
   #startedAt = 0
   /** By device ID: the monotonic time since which it is connected but cannot sound. */
   #silentSince = new Map<string, number>()
@@ -45,6 +46,7 @@ export class OfflineAlerts {
 
   constructor(options: OfflineAlertsOptions) {
     this.#o = options
+    this.#raised = new AlertSet(options.alerts)
     this.#watched = options.db.prepare(
       `SELECT id, personId, name, lastSeenAt, decidedAt, minutes,
          (SELECT displayName FROM person WHERE person.id = personId) AS owner
@@ -57,34 +59,40 @@ export class OfflineAlerts {
   }
 
   #check(): void {
-    const { alerts, leads } = this.#o
+    const { leads } = this.#o
     const codeOf = ({ id }: Watched): AlertCode => `device-offline:${id}`
     const isRaised = (device: Watched) => Number(this.#raised.has(codeOf(device)))
     // Raised alerts keep their place, because clearing one would report that the device is back.
     const watched = leads() ? this.#watched.all() : []
     this.#noteSilent(watched)
     const overdue = watched.filter((each) => this.#isOverdue(each)).sort((a, b) => isRaised(b) - isRaised(a))
-    const messages = new Map<AlertCode, string>()
+    const warning = (code: AlertCode, message: NodeText): Finding => ({ level: 'warning', code, message })
+    const ownerOf = ({ personId, owner }: Watched) => personValue({ id: personId, displayName: owner })
+    const findings: Finding[] = []
     for (const device of overdue.slice(0, maxOfflineAlerts))
-      messages.set(
-        codeOf(device),
-        this.#silentSince.has(device.id)
-          ? `The device ${device.name} of ${device.owner} is connected, but cannot sound alarms. Click its page, or restart its browser.`
-          : `The device ${device.name} of ${device.owner} has been offline for more than ${device.minutes} min.`,
+      findings.push(
+        warning(
+          codeOf(device),
+          this.#silentSince.has(device.id)
+            ? msg`The device ${device.name} of ${ownerOf(device)} is connected, but cannot sound alarms. Click its page, or restart its browser.`
+            : msg`The device ${device.name} of ${ownerOf(device)} has been offline for more than ${durationValue(device.minutes * 60_000, `${device.minutes} min`)}.`,
+        ),
       )
     for (const device of watched.filter((each) => this.#isSessionEnding(each)).slice(0, maxOfflineAlerts))
-      messages.set(
-        `device-session-ending:${device.id}`,
-        `The session on the device ${device.name} of ${device.owner} ends within 1 day. Renew it there, or alarms will not reach the device.`,
+      findings.push(
+        warning(
+          `device-session-ending:${device.id}`,
+          msg`The session on the device ${device.name} of ${ownerOf(device)} ends within 1 day. Renew it there, or alarms will not reach the device.`,
+        ),
       )
     if (overdue.length > maxOfflineAlerts)
-      messages.set(
-        'devices-offline',
-        `${overdue.length} devices with an offline alert are offline. Only ${maxOfflineAlerts} are listed here; see Devices.`,
+      findings.push(
+        warning(
+          'devices-offline',
+          msg`${overdue.length} devices with an offline alert are offline. Only ${maxOfflineAlerts} are listed here; see Devices.`,
+        ),
       )
-    for (const code of this.#raised) if (!messages.has(code)) alerts.clear(code)
-    for (const [code, message] of messages) alerts.raise('warning', code, message)
-    this.#raised = new Set(messages.keys())
+    this.#raised.replace(findings)
   }
 
   #noteSilent(watched: readonly Watched[]): void {

@@ -5,6 +5,7 @@
 
 import { existsSync } from 'node:fs'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { FacilitySettings } from '@holdfast/api/contract/settings'
 import type { ScannerState } from '@holdfast/api/contract/stored-files'
 import type { NodeValues } from '../../../data/node-values.ts'
@@ -12,6 +13,7 @@ import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
+import { errorText } from '../../../platform/texts.ts'
 import { clamdVersion, scan } from './clamd.ts'
 
 const dayMs = 24 * 3600_000
@@ -40,7 +42,7 @@ export class Scanner {
   ]
   #wasThere = false
   /** Why the last scan failed; null: it did not. A daemon that cannot scan may still report its version. */
-  #failure: string | null = null
+  #failure: NodeText | null = null
 
   constructor(options: ScannerOptions) {
     this.#o = options
@@ -68,7 +70,7 @@ export class Scanner {
       return this.#o.uncheckedFiles() === 'hold' ? finding.unchecked : null
     } catch (error) {
       this.#o.logger.warn({ err: error }, 'the malware scan failed')
-      this.#failure = (error as Error).message
+      this.#failure = errorText(error)
       void this.look()
       throw new HoldfastError(
         'busy',
@@ -95,19 +97,19 @@ export class Scanner {
       alerts.raise(
         'alert',
         alertCode,
-        'The malware scanner is not responding, so files cannot be sent. Start clamav-daemon. If ClamAV was removed, set clamdSocket to null and restart the node.',
+        msg`The malware scanner is not responding, so files cannot be sent. Start clamav-daemon. If ClamAV was removed, set clamdSocket to null and restart the node.`,
       )
     else if (this.#failure !== null)
       alerts.raise(
         'alert',
         alertCode,
-        `The last malware scan failed, so files cannot be sent: ${this.#failure}. Check the clamav-daemon log.`,
+        msg`The last malware scan failed, so files cannot be sent: ${this.#failure}. Check the clamav-daemon log.`,
       )
     else if (ageMs > oldMs)
       alerts.raise(
         'warning',
         alertCode,
-        `This node's malware signatures are ${Math.floor(ageMs / dayMs)} days old. Update them with holdfast signatures.`,
+        msg`This node's malware signatures are ${Math.floor(ageMs / dayMs)} days old. Update them with holdfast signatures.`,
       )
     else alerts.clear(alertCode)
   }

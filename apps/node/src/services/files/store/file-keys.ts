@@ -1,4 +1,5 @@
 /** For whom the files of a node are encrypted, and how they come to have another key. */
+import { msg } from '@holdfast/api/contract/node-text'
 import type Database from 'better-sqlite3'
 import type { Authority } from '../../../data/authority.ts'
 import { systemActor } from '../../../state/commands.ts'
@@ -100,7 +101,9 @@ export class FileKeys {
         alerts.raise(
           'warning',
           alertCode,
-          `Key rotation is incomplete: the disk has no space to copy ${postponed} ${postponed === 1 ? 'file' : 'files'} shared with backups. Free disk space, or move this node's backups to another disk.`,
+          postponed === 1
+            ? msg`Key rotation is incomplete: the disk has no space to copy 1 file shared with backups. Free disk space, or move this node's backups to another disk.`
+            : msg`Key rotation is incomplete: the disk has no space to copy ${postponed} files shared with backups. Free disk space, or move this node's backups to another disk.`,
         )
         return
       }

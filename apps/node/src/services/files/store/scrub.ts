@@ -4,6 +4,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises'
+import { msg } from '@holdfast/api/contract/node-text'
 import * as z from 'zod'
 import type { NodeValues } from '../../../data/node-values.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
@@ -139,12 +140,15 @@ export class Scrub {
   #tell(report: ScrubReport | null): void {
     const { alerts } = this.#o
     const lost = report?.lost ?? []
+    const names = lost.slice(0, namedFiles).join(', ')
     if (lost.length === 0) alerts.clear('files')
     else
       alerts.raise(
         'warning',
         'files',
-        `${lost.length} attached ${lost.length === 1 ? 'file is' : 'files are'} unreadable, and no other node has a replica: ${lost.slice(0, namedFiles).join(', ')}. This is expected if the facility was restored without files; otherwise check the disk.`,
+        lost.length === 1
+          ? msg`1 attached file is unreadable, and no other node has a replica: ${names}. This is expected if the facility was restored without files; otherwise check the disk.`
+          : msg`${lost.length} attached files are unreadable, and no other node has a replica: ${names}. This is expected if the facility was restored without files; otherwise check the disk.`,
       )
   }
 }

@@ -1,3 +1,4 @@
+import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type Database from 'better-sqlite3'
 import type { Proposer } from '../../../log/proposer.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
@@ -212,7 +213,7 @@ const joined = (known: Lost[string] | undefined, [from, to]: Lost[string]): Lost
   known === undefined ? [from, to] : [Math.min(from, known[0]), Math.max(to, known[1])]
 
 /** Says which entries are gone. Of direct channels only how many there are: who talks with whom is theirs. */
-export function wentBackText(lost: Lost, { channels }: Pick<Directory, 'channels'>): string {
+export function wentBackText(lost: Lost, { channels }: Pick<Directory, 'channels'>): NodeText {
   const all = Object.entries(lost).flatMap(([id, range]) => {
     const channel = channels.get(id)
     return channel === undefined ? [] : [{ channel, range }]
@@ -220,11 +221,14 @@ export function wentBackText(lost: Lost, { channels }: Pick<Directory, 'channels
   const isNamed = ({ channel }: { channel: ChannelRecord }) => channel.name !== null
   const named = all.filter(isNamed).slice(0, namedChannels)
   const others = all.length - named.length
-  const texts = named.map(({ channel, range: [from, to] }) => `#${channel.name} ${from} to ${to}`)
-  if (others > 0) texts.push(`and messages in ${others} other ${others === 1 ? 'channel' : 'channels'}`)
-  const gone =
+  const texts = named.map(({ channel, range: [from, to] }) => msg`#${channel.name ?? ''} ${from} to ${to}`)
+  if (others > 0)
+    texts.push(
+      others === 1 ? msg`and messages in 1 other channel` : msg`and messages in ${others} other channels`,
+    )
+  const loss =
     texts.length > 0
-      ? `Messages that users had received are lost: ${texts.join(', ')}`
-      : 'Messages sent since then are lost'
-  return `This node was rolled back to an earlier state, for example by restoring a data folder, snapshot or backup. ${gone}. Ask users to resend important messages.`
+      ? msg`Messages that users had received are lost: ${joinTexts(texts, ', ')}.`
+      : msg`Messages sent since then are lost.`
+  return msg`This node was rolled back to an earlier state, for example by restoring a data folder, snapshot or backup. ${loss} Ask users to resend important messages.`
 }

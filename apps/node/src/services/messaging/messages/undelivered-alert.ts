@@ -1,6 +1,8 @@
+import { joinTexts, msg, personValue } from '@holdfast/api/contract/node-text'
 import type { Authority } from '../../../data/authority.ts'
 import type { Part } from '../../../data/part.ts'
 import { Job } from '../../../platform/jobs/job.ts'
+import { shortList } from '../../../platform/texts.ts'
 
 const everyMs = 5000
 /** Only its sender can settle a user's alarm, and that user may have left. */
@@ -11,8 +13,8 @@ type Options = Pick<Authority, 'alerts' | 'clock' | 'db'> & { leads: () => boole
 
 /** On the leader, alerts staff to undelivered alarms, and to undelivered messages of programs, which read no banner. */
 export function undeliveredAlertPart({ alerts, clock, db, leads }: Options): Part {
-  const bySender = db.prepare<[number], { name: string; messages: number; alarms: number }>(
-    `SELECT name, count(*) AS messages, count(operation ->> 'ack') AS alarms
+  const bySender = db.prepare<[number], { id: string; name: string; messages: number; alarms: number }>(
+    `SELECT person.id, name, count(*) AS messages, count(operation ->> 'ack') AS alarms
      FROM set_aside CROSS JOIN person ON person.id = personId
      WHERE can IS NOT NULL OR (operation ->> 'ack' IS NOT NULL AND at > ?)
      GROUP BY personId ORDER BY alarms DESC, name`,
@@ -20,13 +22,22 @@ export function undeliveredAlertPart({ alerts, clock, db, leads }: Options): Par
   const run = () => {
     const senders = leads() ? bySender.all(clock.now() - userAlarmMs) : []
     if (senders.length === 0) return alerts.clear('undelivered')
-    const named = senders.slice(0, namedSenders).map(({ name, messages }) => `${name} (${messages})`)
-    if (senders.length > namedSenders) named.push(`${senders.length - namedSenders} more`)
+    const named = shortList(
+      senders.map(({ id, name, messages }) =>
+        joinTexts([personValue({ id, displayName: name }), `(${messages})`]),
+      ),
+      namedSenders,
+    )
     const hasAlarms = senders.some(({ alarms }) => alarms > 0)
     alerts.raise(
       hasAlarms ? 'alert' : 'warning',
       'undelivered',
-      `Undelivered messages${hasAlarms ? ', including alarms,' : ''} are waiting from ${named.join(', ')}. Review a program's on Messages or with 'holdfast undelivered --program NAME'. Users review their own.`,
+      joinTexts([
+        hasAlarms
+          ? msg`Undelivered messages, including alarms, are waiting from ${named}.`
+          : msg`Undelivered messages are waiting from ${named}.`,
+        msg`Review a program's on Messages or with 'holdfast undelivered --program NAME'. Users review their own.`,
+      ]),
     )
   }
   return { name: 'undelivered', jobs: [new Job({ name: 'undelivered-messages', everyMs, run })] }

@@ -1,17 +1,20 @@
 /** Alerts about memberships that do not do what they seem to do. */
+import { msg, type NodeText, personValue, type TextValue } from '@holdfast/api/contract/node-text'
 import type { Finding } from '../../../platform/alerts.ts'
+import { conjunction, shortList } from '../../../platform/texts.ts'
 import { peopleIn } from '../../../state/direct-pairs.ts'
-import type { Directory } from '../../../state/directory.ts'
+import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { assignedChannels, isRouted, isUnassigned } from '../../../state/program-channels.ts'
 
 const reviewShownMs = 30 * 86_400_000
 const namedItems = 5
 
-const listed = (items: readonly string[]): string =>
-  [
-    ...items.slice(0, namedItems),
-    ...(items.length > namedItems ? [`${items.length - namedItems} more`] : []),
-  ].join(', ')
+const listed = (items: readonly TextValue[]): NodeText => shortList(items, namedItems)
+
+const userName = ({ id, name }: PersonRecord) => personValue({ id, displayName: name })
+
+const membership = (person: PersonRecord, { name }: ChannelRecord): NodeText =>
+  msg`${userName(person)} in ${name ?? ''}`
 
 export function* unassignedChannels(directory: Directory): Generator<Finding> {
   for (const program of directory.people.values()) {
@@ -21,12 +24,14 @@ export function* unassignedChannels(directory: Directory): Generator<Finding> {
       .map(({ name }) => name ?? '')
       .sort()
     if (names.length === 0) continue
-    const effect =
-      program.pushTo === null ? 'posts no syslog, SNMP, mail or MQTT alarms in' : 'forwards nothing from'
+    const [list, command] = [listed(names), `holdfast channel add ${names[0]} ${program.name}`]
     yield {
       level: assignedChannels(directory, program).length === 0 ? 'alert' : 'warning',
       code: `program-unassigned:${program.name}`,
-      message: `The program ${program.name} ${effect} these channels, because no owner or security officer added it: ${listed(names)}. Assign or remove it in the channel's member list, or run 'holdfast channel add ${names[0]} ${program.name}'.`,
+      message:
+        program.pushTo === null
+          ? msg`The program ${program.name} posts no syslog, SNMP, mail or MQTT alarms in these channels, because no owner or security officer added it: ${list}. Assign or remove it in the channel's member list, or run '${command}'.`
+          : msg`The program ${program.name} forwards nothing from these channels, because no owner or security officer added it: ${list}. Assign or remove it in the channel's member list, or run '${command}'.`,
     }
   }
 }
@@ -42,23 +47,21 @@ export function* reviewFindings(directory: Directory, now: number): Generator<Fi
     })
   const closed = resolve(review.closed).flatMap(({ channel, person }) => {
     if (channel.kind !== 'direct')
-      return isUnassigned(directory, person, channel) ? [`${person.name} in ${channel.name}`] : []
+      return isUnassigned(directory, person, channel) ? [membership(person, channel)] : []
     const others = peopleIn(directory, channel).filter(({ id }) => id !== person.id)
-    return [`${person.name} with ${others.map(({ name }) => name).join(' and ')}`]
+    return [msg`${userName(person)} with ${conjunction(others.map(userName))}`]
   })
   if (closed.length > 0)
     yield {
       level: 'warning',
       code: 'subscriptions-closed',
-      message: `The update stopped device alarms and outgoing webhooks in conversations that were not assigned to them: ${listed(closed)}. Their members could read the alarms or send through the webhook. Add those who need this to the program's channel.`,
+      message: msg`The update stopped device alarms and outgoing webhooks in conversations that were not assigned to them: ${listed(closed)}. Their members could read the alarms or send through the webhook. Add those who need this to the program's channel.`,
     }
-  const leftovers = resolve(review.leftovers).map(
-    ({ channel, person }) => `${person.name} in ${channel.name}`,
-  )
+  const leftovers = resolve(review.leftovers).map(({ channel, person }) => membership(person, channel))
   if (leftovers.length > 0)
     yield {
       level: 'warning',
       code: 'group-leftovers',
-      message: `These people stayed in a channel after leaving its group, because they had a channel role: ${listed(leftovers)}. Remove them, or mute this warning if they belong there.`,
+      message: msg`These people stayed in a channel after leaving its group, because they had a channel role: ${listed(leftovers)}. Remove them, or mute this warning if they belong there.`,
     }
 }

@@ -4,7 +4,9 @@
  * waits stands in the channel, and another leader goes on where this one was.
  */
 
+import { TextError } from '@holdfast/api/contract/errors'
 import type { Entry } from '@holdfast/api/contract/frames'
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Listeners } from '../../../data/changes.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
 import { type Incidents, keptFor } from '../../../data/incidents.ts'
@@ -15,6 +17,7 @@ import type { Clock } from '../../../platform/clock.ts'
 import { Job, ReportedError } from '../../../platform/jobs/job.ts'
 import type { JobRunner } from '../../../platform/jobs/job-runner.ts'
 import type { Logger } from '../../../platform/logger.ts'
+import { errorText } from '../../../platform/texts.ts'
 import { mayRead } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { newestToken } from '../../../state/newest-token.ts'
@@ -117,7 +120,7 @@ export class Outgoing implements Part {
     const { directory, views, clock } = this.#o
     const program = directory.people.get(id)
     if (program?.status !== 'active' || directory.settings.get('restore-drill')) return null
-    const error = this.#lines.get(id)?.job.status().error ?? null
+    const error = this.#lines.get(id)?.job.failure ?? null
     const backlog = { name: program.name, waiting: 0, delivered: 0, error }
     for (const { no, head } of assignedChannels(directory, program)) {
       const delivered = views.mark(no, program.no)?.delivered ?? 0
@@ -150,7 +153,7 @@ export class Outgoing implements Part {
       this.#sendAll(id, line, signal).catch((error: Error) => {
         signal.throwIfAborted()
         this.#o.logger.warn({ err: error, program: name }, 'an outgoing webhook could not deliver a message')
-        throw new ReportedError(error.message)
+        throw new ReportedError(errorText(error))
       })
     const job = new Job({
       name: `webhook:${name}`,
@@ -224,10 +227,10 @@ export class Outgoing implements Part {
       nowMs: clock.now(),
     })
     if (status < 200 || status >= 300) {
-      const answer = `${new URL(url).host} answered ${status}`
+      const answer = msg`${new URL(url).host} answered ${status}`
       if (status >= 400 && status < 500 && !outageStatuses.includes(status))
         line.rejected = { key, count: rejections }
-      if (line.rejected === null || rejections < maxRejections) throw new Error(answer)
+      if (line.rejected === null || rejections < maxRejections) throw new TextError(answer)
       logger.warn(
         { program: program.name, channel: channel.name, seq, status },
         'the webhook receiver rejected a message; skipping it',
@@ -236,7 +239,7 @@ export class Outgoing implements Part {
         level: 'warning',
         code: 'webhook-skipped',
         message: (count) =>
-          `Outgoing webhooks skipped messages that the receiver rejected: ${count}. The latest: ${program.name}, message ${seq} of ${channel.name}; ${answer}.`,
+          msg`Outgoing webhooks skipped messages that the receiver rejected: ${count}. The latest: ${program.name}, message ${seq} of ${channel.name ?? channel.id}; ${answer}.`,
         keepMs: keptFor.day,
       })
     }
@@ -246,7 +249,7 @@ export class Outgoing implements Part {
   /** The hash of the program's newest token, which the other server makes from the token. */
   #keyOf(id: string): Buffer {
     const newest = newestToken(this.#o.directory.sessions, id, this.#o.clock.now())
-    if (newest === undefined) throw new Error('The program has no valid token.')
+    if (newest === undefined) throw new TextError(msg`The program has no valid token.`)
     return Buffer.from(newest.tokenHash, 'hex')
   }
 }

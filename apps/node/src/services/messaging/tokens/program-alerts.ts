@@ -1,8 +1,10 @@
+import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Part } from '../../../data/part.ts'
 import type { Proposer } from '../../../log/proposer.ts'
-import { AlertSet, type Alerts, type Finding, utc } from '../../../platform/alerts.ts'
+import { AlertSet, type Alerts, type Finding, utcValue } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
+import { shortList } from '../../../platform/texts.ts'
 import { builtInPrograms } from '../../../state/built-in-programs.ts'
 import { systemActor } from '../../../state/commands.ts'
 import { may } from '../../../state/conversation.ts'
@@ -62,13 +64,19 @@ function* expiringTokens(directory: Directory, now: number): Generator<Finding> 
     if (program?.status !== 'active' || now < warnAt) continue
     const { name, pushTo } = program
     const hasExpired = now >= expiresAt
-    const effect =
-      pushTo === null ? 'its messages and connections are refused' : 'its outgoing webhook has stopped'
-    const fact = hasExpired ? `expired at ${utc(expiresAt)}, so ${effect}` : `expires at ${utc(expiresAt)}`
+    const at = utcValue(expiresAt)
+    const fact = !hasExpired
+      ? msg`The token of the program ${name} expires at ${at}.`
+      : pushTo === null
+        ? msg`The token of the program ${name} expired at ${at}, so its messages and connections are refused.`
+        : msg`The token of the program ${name} expired at ${at}, so its outgoing webhook has stopped.`
     yield {
       level: hasExpired ? 'alert' : 'warning',
       code: `token-expiry:${name}`,
-      message: `The token of the program ${name} ${fact}. Create a new one with 'holdfast token rotate ${name}', or revoke it if the program is obsolete.`,
+      message: joinTexts([
+        fact,
+        msg`Create a new one with 'holdfast token rotate ${name}', or revoke it if the program is obsolete.`,
+      ]),
     }
   }
 }
@@ -89,16 +97,28 @@ function* blockedBuiltIns({ settings, people, channels }: Directory): Generator<
     const { senderId, steps } = settings.get(`alarms.policy.${id}`)
     return steps.some(({ targets }) => targets.some((target) => isBlocked(senderId, target)))
   })
-  if (rules.length > 0) yield blocked('alerts', 'these notification rules', rules)
-  if (sources.length > 0) yield blocked('alarms', 'the escalation steps of these channels', sources)
+  const namesOf = (uses: readonly { name: string | null }[]) =>
+    shortList(
+      uses.map(({ name }) => name ?? ''),
+      namedUses,
+    )
+  if (rules.length > 0)
+    yield blocked(
+      'alerts',
+      msg`The program "Holdfast alerts" cannot post for these notification rules: ${namesOf(rules)}.`,
+    )
+  if (sources.length > 0)
+    yield blocked(
+      'alarms',
+      msg`The program "Holdfast alarms" cannot post for the escalation steps of these channels: ${namesOf(sources)}.`,
+    )
 }
 
-function blocked(program: string, subject: string, uses: readonly { name: string | null }[]): Finding {
-  const names = uses.slice(0, namedUses).map(({ name }) => name)
-  if (uses.length > namedUses) names.push(`${uses.length - namedUses} more`)
-  return {
-    level: 'alert',
-    code: `built-in-program:${program}`,
-    message: `The program "Holdfast ${program}" cannot post for ${subject}: ${names.join(', ')}. Resume it if it is suspended. Otherwise save them again, without archived channels.`,
-  }
-}
+const blocked = (program: string, fact: NodeText): Finding => ({
+  level: 'alert',
+  code: `built-in-program:${program}`,
+  message: joinTexts([
+    fact,
+    msg`Resume it if it is suspended. Otherwise save them again, without archived channels.`,
+  ]),
+})

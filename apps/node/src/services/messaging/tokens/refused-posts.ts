@@ -1,10 +1,12 @@
 /** Alerts for the webhook posts of known programs that this node refuses. Most monitors do not retry a 4xx, so such a post is lost. */
+
 import { isIP } from 'node:net'
 import { type ErrorCode, errorStatus } from '@holdfast/api/contract/errors'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import * as z from 'zod'
 import { type Incidents, keptFor } from '../../../data/incidents.ts'
 import type { NodeValues } from '../../../data/node-values.ts'
-import { utc } from '../../../platform/alerts.ts'
+import { utcValue } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { addressesOf } from '../../../platform/networks.ts'
@@ -24,17 +26,17 @@ export const refusedPostLimits = {
 export type RefusalCode = ErrorCode | 'bad-method'
 
 /** Fixed texts, because an error message may quote the post, and all staff read alerts. */
-const reasons: Partial<Record<RefusalCode, string>> = {
-  'bad-method': 'the method is not POST',
-  'bad-request': 'the body or an option is invalid',
-  'channel-archived': 'the channel is archived',
-  'disk-full': 'the disk is full',
-  forbidden: 'the program may not post in the channel or from its address',
-  'not-found': 'the channel does not exist',
-  'not-member': 'the program is not in the channel',
-  'rate-limited': 'the rate limit is exceeded',
-  'session-ended': 'the token has expired',
-  'too-large': 'the body is too large',
+const reasons: Partial<Record<RefusalCode, NodeText>> = {
+  'bad-method': msg`the method is not POST`,
+  'bad-request': msg`the body or an option is invalid`,
+  'channel-archived': msg`the channel is archived`,
+  'disk-full': msg`the disk is full`,
+  forbidden: msg`the program may not post in the channel or from its address`,
+  'not-found': msg`the channel does not exist`,
+  'not-member': msg`the program is not in the channel`,
+  'rate-limited': msg`the rate limit is exceeded`,
+  'session-ended': msg`the token has expired`,
+  'too-large': msg`the body is too large`,
 }
 
 const isUnavailable = (code: RefusalCode): boolean => code !== 'bad-method' && errorStatus[code] >= 500
@@ -81,12 +83,12 @@ export class RefusedPosts {
     const program = this.#programOf(token)
     if (program === undefined && looksLikeProgramToken(token)) this.#reportUnknownToken(address)
     if (!program?.can) return
-    const reason = program.status === 'active' ? (reasons[code] ?? code) : 'the program is suspended'
+    const reason = program.status === 'active' ? (reasons[code] ?? code) : msg`the program is suspended`
     incidents.report({
       level: 'alert',
       code: `${codePrefix}${program.name}`,
       message: (count) =>
-        `Posts of the program ${program.name} were refused: ${count}. The latest, at ${utc(clock.now())}: ${reason}. Check the sender for lost alarms; the node's log has the details.`,
+        msg`Posts of the program ${program.name} were refused: ${count}. The latest, at ${utcValue(clock.now())}: ${reason}. Check the sender for lost alarms; the node's log has the details.`,
       keepMs: keptFor.day,
     })
   }
@@ -105,7 +107,7 @@ export class RefusedPosts {
         level: 'alert',
         code: `webhook-outage:${program.name}`,
         message: (count) =>
-          `Posts of the program ${program.name} could not be queued or forwarded to the core: ${count}. The latest came from ${address} at ${utc(clock.now())}. Check the sender for lost alarms.`,
+          msg`Posts of the program ${program.name} could not be queued or forwarded to the core: ${count}. The latest came from ${address} at ${utcValue(clock.now())}. Check the sender for lost alarms.`,
         keepMs: keptFor.week,
       })
     else if (looksLikeProgramToken(token))
@@ -113,7 +115,7 @@ export class RefusedPosts {
         level: 'warning',
         code: 'webhook-outage',
         message: (count) =>
-          `Posts with a token that this site could not verify were refused: ${count}. The latest came from ${address} at ${utc(clock.now())}. Check the sender for lost alarms.`,
+          msg`Posts with a token that this site could not verify were refused: ${count}. The latest came from ${address} at ${utcValue(clock.now())}. Check the sender for lost alarms.`,
         keepMs: keptFor.week,
       })
   }
@@ -142,7 +144,7 @@ export class RefusedPosts {
         level: 'warning',
         code,
         message: (count) =>
-          `Posts with a revoked or unknown token were refused: ${count}. The latest came from ${address} at ${utc(clock.now())}. Give that sender a valid token, or stop it.`,
+          msg`Posts with a revoked or unknown token were refused: ${count}. The latest came from ${address} at ${utcValue(clock.now())}. Give that sender a valid token, or stop it.`,
         keepMs: keptFor.day,
       })
   }

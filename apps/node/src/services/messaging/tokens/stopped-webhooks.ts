@@ -1,5 +1,7 @@
 /** Alerts for outgoing webhooks that miss messages because of a change in the facility. Revoking the tokens retires a webhook. */
+
 import { isDeepStrictEqual } from 'node:util'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import * as z from 'zod'
 import { type Incidents, keptFor } from '../../../data/incidents.ts'
 import type { NodeValues } from '../../../data/node-values.ts'
@@ -73,7 +75,7 @@ export class StoppedWebhooks {
         incidents.report({
           level: 'alert',
           code: `${lostPrefix}${name}`,
-          message: `Retention deleted messages before the outgoing webhook ${name} had delivered them. Repair the webhook, or lengthen the channel's retention.`,
+          message: msg`Retention deleted messages before the outgoing webhook ${name} had delivered them. Repair the webhook, or lengthen the channel's retention.`,
           keepMs: keptFor.day,
         })
     }
@@ -84,12 +86,28 @@ export class StoppedWebhooks {
 function stopped({ name, status }: PersonRecord, channels: Channels): Finding[] {
   const all = Object.values(channels)
   const left = all.filter(({ leftAt }) => leftAt !== null).length
-  const finding = (cause: string): Finding => ({
+  const finding = (message: NodeText): Finding => ({
     level: 'alert',
     code: `webhook-stopped:${name}`,
-    message: `The outgoing webhook ${name} ${cause}, or revoke its token if it is obsolete.`,
+    message,
   })
-  if (status !== 'active') return [finding('has stopped, because its program is suspended. Resume it')]
-  if (left === all.length) return [finding('has stopped, because it is in no channel. Add it to one')]
-  return left > 0 ? [finding(`was removed from ${left} of its channels. Add it again`)] : []
+  if (status !== 'active')
+    return [
+      finding(
+        msg`The outgoing webhook ${name} has stopped, because its program is suspended. Resume it, or revoke its token if it is obsolete.`,
+      ),
+    ]
+  if (left === all.length)
+    return [
+      finding(
+        msg`The outgoing webhook ${name} has stopped, because it is in no channel. Add it to one, or revoke its token if it is obsolete.`,
+      ),
+    ]
+  return left > 0
+    ? [
+        finding(
+          msg`The outgoing webhook ${name} was removed from ${left} of its channels. Add it again, or revoke its token if it is obsolete.`,
+        ),
+      ]
+    : []
 }

@@ -1,5 +1,6 @@
 /** Alerts for outgoing webhooks. A stall shows in the replicated receipts, so every node reports it, not only the sender. */
 
+import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { AlertCode } from '../../../platform/alert-codes.ts'
 import { AlertSet, type Alerts, type Finding } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
@@ -13,7 +14,7 @@ export interface Backlog {
   /** Sum of the delivery receipts; it changes with every delivery. */
   delivered: number
   /** The last failure, if this node is the sender. */
-  error: string | null
+  error: NodeText | null
 }
 
 export class WebhookAlerts {
@@ -33,28 +34,31 @@ export class WebhookAlerts {
     const now = this.#clock.monotonic()
     const previous = this.#progress
     this.#progress = new Map()
-    const stuck = new Map<string, string>()
+    const stuck = new Map<string, NodeText>()
     for (const { name, waiting, delivered, error } of backlogs) {
       if (waiting === 0) continue
       const known = previous.get(name)
       const sinceMs = known?.delivered === delivered ? known.sinceMs : now
       this.#progress.set(name, { delivered, sinceMs })
       if (now - sinceMs >= stuckAfterMs)
-        stuck.set(name, `${name} (${waiting} waiting${error === null ? '' : `; ${error}`})`)
+        stuck.set(
+          name,
+          error === null ? msg`${name} (${waiting} waiting)` : msg`${name} (${waiting} waiting; ${error})`,
+        )
     }
     this.#reportStuck(stuck)
   }
 
   /** A change of an alert's text notifies nobody, so a webhook that gets stuck later also has an alert of its own. */
-  #reportStuck(stuck: ReadonlyMap<string, string>): void {
-    const finding = (code: AlertCode, detail: string): Finding => ({
+  #reportStuck(stuck: ReadonlyMap<string, NodeText>): void {
+    const finding = (code: AlertCode, detail: NodeText): Finding => ({
       level: 'warning',
       code,
-      message: `Outgoing webhooks cannot deliver: ${detail}. The messages are kept and retried. Check the receiver and its certificate.`,
+      message: msg`Outgoing webhooks cannot deliver: ${detail}. The messages are kept and retried. Check the receiver and its certificate.`,
     })
     const first = (this.#firstStuck ?? [...stuck.keys()]).filter((name) => stuck.has(name))
     this.#firstStuck = stuck.size === 0 ? null : first
-    const findings = stuck.size === 0 ? [] : [finding('webhook-stuck', [...stuck.values()].join(', '))]
+    const findings = stuck.size === 0 ? [] : [finding('webhook-stuck', joinTexts([...stuck.values()], ', '))]
     for (const [name, detail] of stuck)
       if (!first.includes(name)) findings.push(finding(`webhook-stuck:${name}`, detail))
     this.#stuck.replace(findings)

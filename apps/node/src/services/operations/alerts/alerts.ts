@@ -6,11 +6,15 @@ import type { NodeCalls } from '../../../data/calls/node-calls.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import { Job } from '../../../platform/jobs/job.ts'
+import type { Wording } from '../../../platform/texts.ts'
 import { within } from '../../../platform/within.ts'
 import { legacyAlertKey, storedAlertKey } from '../../../state/alert-key.ts'
+import type { NotifiedChanges } from '../../../state/alert-settings.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
 import { withSummary } from './alert-relations.ts'
+import { withoutErasedNames } from './alert-texts.ts'
 import { pendingApprovals } from './approvals.ts'
 import { AlertCollector, absenceCodes, type Collected, type OpenAlert } from './collector.ts'
 import { Delivery, type DeliveryOptions } from './delivery.ts'
@@ -25,7 +29,7 @@ const stepMs = 1000
 /** A stopping node waits this long to record a delivery, which it would otherwise repeat. */
 const stopWaitMs = 2000
 
-export interface AlertsOptions extends DeliveryOptions, Pick<Authority, 'db'> {
+export interface AlertsOptions extends DeliveryOptions, Pick<Authority, 'db' | 'incidents'> {
   nodeCalls: Pick<NodeCalls, 'handle'>
   standing: Pick<Standing, 'leads' | 'readOnly'>
   edges: Pick<EdgesApi, 'list'>
@@ -48,6 +52,15 @@ export class AlertsService implements Part {
   #absenceAlerts = 0
   /** The last collected alerts, as JSON. */
   #observed = ''
+  /** A person has changed since the stored alerts were checked for erased names. */
+  #mayHaveErasedNames = true
+  readonly committed = {
+    person: () => {
+      this.#mayHaveErasedNames = true
+    },
+  }
+  readonly #scrub = <Alert extends Wording>(alert: Alert): Alert =>
+    withoutErasedNames(alert, this.#o.directory)
   readonly jobs = [new Job({ name: 'alert-rules', everyMs: stepMs, run: () => this.#step() })]
 
   constructor(options: AlertsOptions) {
@@ -56,6 +69,7 @@ export class AlertsService implements Part {
     this.#o = options
     this.#collector = new AlertCollector({
       clock,
+      scrub: this.#scrub,
       own: () => ({ name: folder.identity.nodeName, alerts: alerts.list() }),
       members: () =>
         [...directory.nodes.values()]
@@ -71,7 +85,7 @@ export class AlertsService implements Part {
     this.api = {
       alerts: {
         list: (caller) => this.#list(caller),
-        resolved: () => this.#history.list(),
+        resolved: () => this.#history.list().map(this.#scrub),
         mute: async (value, caller) =>
           void (await proposer.propose('alert.mute', callerActor(caller), value)),
         config: (caller) => rules.config(caller),
@@ -140,6 +154,10 @@ export class AlertsService implements Part {
       const isPaused = rule.target.kind === 'mail' && isRestoreDrill(directory)
       void this.#notifiers.get(rule.id)?.notifier.step(rule, collected, isPaused ? 'none' : duty)
     }
+    if (!this.#mayHaveErasedNames) return
+    this.#o.incidents.rewrite(this.#scrub)
+    this.#history.rewrite(this.#scrub)
+    this.#mayHaveErasedNames = false
   }
 
   #followConfig(rules: readonly AlertRule[]): void {
@@ -164,10 +182,14 @@ export class AlertsService implements Part {
         record: async (changes) => {
           // The next leader must not find a mail recorded as sent without its deferred recipients.
           await this.#delivery.mailer.record(id)
-          await proposer.propose('alert.notified', systemActor, { rule: id, changes })
+          await proposer.propose('alert.notified', systemActor, {
+            rule: id,
+            changes: coreSupports(directory, 'nodeTexts') ? changes : withoutTexts(changes),
+          })
         },
         unrecorded: this.#unrecorded.of(id, target),
         keyOf: (alert) => storedAlertKey(directory, alert),
+        scrub: this.#scrub,
         isMuted: (alert) => this.#mutedUntil(alert) !== null,
         hasAlarm: (rule, alert) => this.#delivery.hasAlarm(rule, alert),
         deliver: (rule, notification) => this.#delivery.send(rule, notification),
@@ -176,3 +198,12 @@ export class AlertsService implements Part {
     }
   }
 }
+
+const withoutTexts = (changes: NotifiedChanges): NotifiedChanges =>
+  Object.fromEntries(
+    Object.entries(changes).map(([key, entry]) => {
+      if (entry === null) return [key, null]
+      const { text: _, ...english } = entry
+      return [key, english]
+    }),
+  )

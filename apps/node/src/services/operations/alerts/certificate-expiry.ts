@@ -1,6 +1,7 @@
 import type { X509Certificate } from 'node:crypto'
+import { joinTexts, msg } from '@holdfast/api/contract/node-text'
 import type { Part } from '../../../data/part.ts'
-import { AlertSet, type Alerts, type Finding, utc } from '../../../platform/alerts.ts'
+import { AlertSet, type Alerts, type Finding, utcValue } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import type { Directory } from '../../../state/directory.ts'
@@ -124,13 +125,25 @@ function findingOf({ peer: { id, noun, ca, server }, probed }: Watched, now: num
   const { certificate, chain, endpoint } = first
   const hasExpired = now >= endOf(certificate)
   const address = endpoint.address === endpoint.host ? '' : `, ${endpoint.address}`
-  const fact = `${noun} (${quote(nameOf(endpoint))}${address}) ${hasExpired ? 'expired' : 'expires'} at ${utc(endOf(certificate))}`
+  const place = quote(nameOf(endpoint)) + address
+  const [subject, at] = [quote(certificate.subject), utcValue(endOf(certificate))]
+  const message =
+    certificate === chain[0]
+      ? [
+          hasExpired
+            ? msg`The certificate of ${noun} (${place}) expired at ${at}.`
+            : msg`The certificate of ${noun} (${place}) expires at ${at}.`,
+          msg`Renew it on that server; connections fail without a valid one.`,
+        ]
+      : [
+          hasExpired
+            ? msg`The CA certificate "${subject}" of ${noun} (${place}) expired at ${at}.`
+            : msg`The CA certificate "${subject}" of ${noun} (${place}) expires at ${at}.`,
+          msg`Replace it, or remove it if it is obsolete.`,
+        ]
   return {
     level: hasExpired ? 'alert' : 'warning',
     code: `certificate-expiry:${id}`,
-    message:
-      certificate === chain[0]
-        ? `The certificate of ${fact}. Renew it on that server; connections fail without a valid one.`
-        : `The CA certificate "${quote(certificate.subject)}" of ${fact}. Replace it, or remove it if it is obsolete.`,
+    message: joinTexts(message),
   }
 }

@@ -1,4 +1,5 @@
 import { type AlertRule, alertKey, isFacilityAlert } from '@holdfast/api/contract/alerts'
+import { textFields } from '@holdfast/api/contract/node-text'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
 import { isActive, type NodeFault, type NodeFaults } from '../../alarms/intake/node-faults.ts'
@@ -30,7 +31,7 @@ export class ChannelPosts {
     const { id, text, isSevere, event } = notification
     const ack = ackWithinMs ? ({ withinMs: ackWithinMs, from: 'any' } as const) : undefined
     if (ack && event === undefined)
-      return await faults.post(poster, idPrefix + id, { text, priority: 'urgent', ack })
+      return await faults.post(poster, idPrefix + id, { ...textFields(text), priority: 'urgent', ack })
     if (ack && event) {
       const { kind, alert, isQuiet } = event
       const active = this.#active(poster, alert)
@@ -43,7 +44,7 @@ export class ChannelPosts {
       if (kind !== 'open') for (const fault of active) await faults.clear(fault, text)
       if (kind !== 'open' && (active.length > 0 || (isOfLink && kind === 'resolved'))) return
     }
-    await faults.post(poster, idPrefix + id, { text, priority: isSevere ? 'high' : 'normal' })
+    await faults.post(poster, idPrefix + id, { ...textFields(text), priority: isSevere ? 'high' : 'normal' })
   }
 
   hasAlarm(poster: Poster, alert: OpenAlert): boolean {

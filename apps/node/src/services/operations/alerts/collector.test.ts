@@ -30,6 +30,7 @@ function facility() {
   const options: CollectorOptions = {
     clock,
     own: () => ({ name: 'a', alerts: [] }),
+    scrub: (alert) => alert,
     members: () => [
       { id: 'b', name: 'b', isReachable: world.isReachable },
       { id: 'old', name: 'old', isReachable: true },

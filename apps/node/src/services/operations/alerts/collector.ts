@@ -7,11 +7,14 @@ import {
   severity,
 } from '@holdfast/api/contract/alerts'
 import type { EdgeView } from '@holdfast/api/contract/edges'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Alert } from '@holdfast/api/contract/overview'
 import * as z from 'zod'
 import type { Clock } from '../../../platform/clock.ts'
+import { wording } from '../../../platform/texts.ts'
 import { within } from '../../../platform/within.ts'
 import { supports } from '../../../state/feature-gates.ts'
+import { withinLimits } from './alert-texts.ts'
 
 export const collectorLimits = {
   /** A node may be away for this long, as during a restart, before that is an alert. */
@@ -27,28 +30,30 @@ export const collectorLimits = {
   alertsPerNode: 300,
   /** Edge nodes are less trusted, and their alerts end up in mail and channels. */
   alertsPerEdge: 20,
-  messageChars: 500,
 } as const
 
 /** Alerts that are derived here, and that no node reports about itself. */
 export const absenceCodes: ReadonlySet<string> = new Set(['node-unreachable', 'site-disconnected'])
 
 export const reported = z.array(
-  z.object({
-    level: z.enum(alertLevels),
-    code: alertCodeSchema,
-    message: z.string().transform((text) => text.slice(0, collectorLimits.messageChars)),
-    since: z.number().min(0).max(8e15),
-    postedFor: z.array(z.string().max(100)).max(alertLimits.rules).exactOptional(),
-    hasEnded: z.literal(true).exactOptional(),
-  }),
+  z
+    .object({
+      level: z.enum(alertLevels),
+      code: alertCodeSchema,
+      message: z.string(),
+      text: z.unknown().optional(),
+      since: z.number().min(0).max(8e15),
+      postedFor: z.array(z.string().max(100)).max(alertLimits.rules).exactOptional(),
+      hasEnded: z.literal(true).exactOptional(),
+    })
+    .transform(withinLimits),
 )
 
 /** `postedFor`: the rules, by `ruleKey`, for which an edge node has posted the alert itself. */
 export type ReportedAlert = Omit<OpenAlert, 'node'> & { postedFor?: string[] }
 
-export const disconnectedText = (site: string): string =>
-  `The site ${site} is disconnected. Its messages are queued until the link is up again.`
+export const disconnectedText = (site: string): NodeText =>
+  msg`The site ${site} is disconnected. Its messages are queued until the link is up again.`
 
 const overflowCode = 'alert-overflow'
 
@@ -58,10 +63,10 @@ export function limitAlerts(alerts: ReportedAlert[], max: number): ReportedAlert
   const sorted = alerts.toSorted((a, b) => severity(b.level) - severity(a.level) || rank(a) - rank(b))
   const level = sorted[max]?.level
   if (level === undefined) return sorted
-  const message = `The node has more than ${max} open alerts, and reports only the most severe. Read the others on its own Overview page.`
+  const message = msg`The node has more than ${max} open alerts, and reports only the most severe. Read the others on its own Overview page.`
   // A notification's ID contains this time, so it must differ when the overflow recurs.
   const since = alerts.reduce((latest, alert) => Math.max(latest, alert.since), 0)
-  return [...sorted.slice(0, max), { level, code: overflowCode, message, since }]
+  return [...sorted.slice(0, max), { level, code: overflowCode, ...wording(message), since }]
 }
 
 /** `hasEnded`: an edge node reports it only because the core may have missed it. */
@@ -95,6 +100,8 @@ export const isUndecided = (
 export interface CollectorOptions {
   clock: Pick<Clock, 'now' | 'monotonic'>
   own: () => { name: string; alerts: Alert[] }
+  /** Removes the names of erased people, which a stored or delayed alert may contain. */
+  scrub: <Named extends Alert>(alert: Named) => Named
   /** The other cluster members. */
   members: () => { id: string; name: string; isReachable: boolean }[]
   edges: () => Pick<EdgeView, 'id' | 'name' | 'state' | 'since' | 'version' | 'isRelay' | 'isGateway'>[]
@@ -145,7 +152,7 @@ export class AlertCollector {
   current(): Collected {
     const own = this.#o.own()
     const { absentNodes, alerts } = this.#absences()
-    alerts.push(...own.alerts.map((alert) => ({ ...alert, node: own.name })))
+    alerts.push(...own.alerts.map((alert) => this.#o.scrub({ ...alert, node: own.name })))
     const sources = this.#sources()
     const connected = new Set(sources.map(({ id }) => id))
     for (const id of this.#fetched.keys()) if (!connected.has(id)) this.#fetched.delete(id)
@@ -156,7 +163,7 @@ export class AlertCollector {
       const answer = this.#fetched.get(id)?.alerts ?? null
       if (answer === null) unknownNodes.push(name)
       for (const { postedFor: rules, ...fields } of answer ?? []) {
-        const alert = { ...fields, node: name }
+        const alert = this.#o.scrub({ ...fields, node: name })
         // After an election, the former leader's last answer repeats the new leader's alerts.
         if (keys.has(alertKey(alert))) continue
         keys.add(alertKey(alert))
@@ -197,22 +204,28 @@ export class AlertCollector {
     const absentNodes: string[] = []
     const note = (
       node: { id: string; name: string; since?: number | null },
-      alert: Pick<Alert, 'code' | 'message'>,
+      { code, message }: { code: string; message: NodeText },
     ) => {
       const absence = before.get(node.id) ?? { noticedAt: clock.monotonic(), since: clock.now() }
       this.#absent.set(node.id, absence)
       absentNodes.push(node.name)
       // Counting from this node's own observation gives the sites time to reconnect after the core was down.
       if (clock.monotonic() - absence.noticedAt >= collectorLimits.graceMs)
-        alerts.push({ ...alert, level: 'alert', since: node.since ?? absence.since, node: node.name })
+        alerts.push({
+          code,
+          ...wording(message),
+          level: 'alert',
+          since: node.since ?? absence.since,
+          node: node.name,
+        })
     }
     for (const member of this.#o.members()) {
-      const message = `The cluster node ${member.name} is unreachable. Check its power and network. Equipment alarms that it received last may be waiting on its disk.`
+      const message = msg`The cluster node ${member.name} is unreachable. Check its power and network. Equipment alarms that it received last may be waiting on its disk.`
       if (!member.isReachable) note(member, { code: 'node-unreachable', message })
     }
     for (const edge of this.#o.edges()) {
       const message = edge.isRelay
-        ? `The relay ${edge.name} is disconnected. Check its power and its link.`
+        ? msg`The relay ${edge.name} is disconnected. Check its power and its link.`
         : disconnectedText(edge.name)
       // Gateways come and go with the load.
       if (edge.state === 'cut' && !edge.isGateway) note(edge, { code: 'site-disconnected', message })

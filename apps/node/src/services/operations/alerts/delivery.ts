@@ -1,5 +1,6 @@
 import type { AlertRule } from '@holdfast/api/contract/alerts'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import { randomToken } from '../../../platform/random.ts'
 import { may } from '../../../state/conversation.ts'
 import { keptAuthorities } from '../../../trust/files.ts'
@@ -61,7 +62,7 @@ export class Delivery {
     if (poster === undefined)
       throw new HoldfastError(
         'forbidden',
-        'The program "Holdfast alerts" may not post in the channel. Save the rule again, or choose another channel.',
+        msg`The program "Holdfast alerts" may not post in the channel. Save the rule again, or choose another channel.`,
       )
     await this.#posts.post(poster, rule, notification)
   }

@@ -1,10 +1,11 @@
+import { durationValue, joinTexts, msg, type TextValue } from '@holdfast/api/contract/node-text'
 import * as z from 'zod'
 import { type Incidents, keptFor } from '../../../data/incidents.ts'
 import { bootId } from '../../../data/kept-time.ts'
 import type { NodeValues } from '../../../data/node-values.ts'
 import type { Part } from '../../../data/part.ts'
 import type { FacilityTime } from '../../../log/facility-time.ts'
-import { utc } from '../../../platform/alerts.ts'
+import { utcValue } from '../../../platform/alerts.ts'
 import type { MachineClock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import type { Directory } from '../../../state/directory.ts'
@@ -84,22 +85,28 @@ export class Downtime implements Part {
     if (downMs !== null && downMs < (last.isShutdown ? afterShutdownMs : afterCrashMs)) return
     const length =
       downMs === null
-        ? `This node was down from ${utc(last.at)}, for an unknown time, because its clock is wrong.`
-        : `This node was down for about ${duration(downMs)}, from ${utc(last.at)}.`
+        ? msg`This node was down from ${utcValue(last.at)}, for an unknown time, because its clock is wrong.`
+        : msg`This node was down for about ${duration(downMs)}, from ${utcValue(last.at)}.`
     // Each downtime has its own code, so that it rings although the previous one was acknowledged.
     const code = `${codePrefix}${new Date(last.at).toISOString().replaceAll(/[-:]|\.\d+/g, '')}` as const
     incidents.report({
       level: 'alert',
       code,
-      message: `${length} Alarms that were sent to it meanwhile may be lost. Check the equipment for missed alarms.`,
+      message: joinTexts([
+        length,
+        msg`Alarms that were sent to it meanwhile may be lost. Check the equipment for missed alarms.`,
+      ]),
       keepMs: keptFor.day,
     })
     incidents.clear((each) => each.startsWith(codePrefix) && each !== code)
   }
 }
 
-function duration(ms: number): string {
-  const minutes = Math.round(ms / 60_000)
-  if (ms < 300_000) return `${Math.round(ms / 1000)} s`
-  return minutes < 120 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`
+function duration(ms: number): TextValue {
+  const [seconds, minutes] = [Math.round(ms / 1000), Math.round(ms / 60_000)]
+  if (ms < 300_000) return durationValue(seconds * 1000, `${seconds} s`)
+  return durationValue(
+    minutes * 60_000,
+    minutes < 120 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`,
+  )
 }

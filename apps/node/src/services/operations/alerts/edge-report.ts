@@ -1,8 +1,10 @@
 import { alertRuleDefaults, severity } from '@holdfast/api/contract/alerts'
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Alert } from '@holdfast/api/contract/overview'
 import type { NodeValues } from '../../../data/node-values.ts'
-import { utc } from '../../../platform/alerts.ts'
+import { utcValue } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { textOf, wording } from '../../../platform/texts.ts'
 import { collectorLimits, limitAlerts, type ReportedAlert, reported } from './collector.ts'
 
 export const edgeReportLimits = {
@@ -65,7 +67,9 @@ export class EdgeReport {
       .map((alert) => ({
         ...alert,
         hasEnded: true as const,
-        message: `This alert began at ${utc(alert.since)} and has ended; the link delayed its report: ${alert.message}`,
+        ...wording(
+          msg`This alert began at ${utcValue(alert.since)} and has ended; the link delayed its report: ${textOf(alert)}`,
+        ),
       }))
     const sorted = [...open, ...ended].sort((a, b) => severity(b.level) - severity(a.level))
     const distinct = [...Map.groupBy(sorted, ({ code }) => code).values()].flatMap((each) => each.slice(0, 1))

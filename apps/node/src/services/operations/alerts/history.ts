@@ -1,6 +1,7 @@
 import { alertKey, alertLimits, type ResolvedAlert } from '@holdfast/api/contract/alerts'
 import type { NodeValues } from '../../../data/node-values.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import type { Wording } from '../../../platform/texts.ts'
 import { type Collected, isUndecided, type OpenAlert } from './collector.ts'
 
 const valueKey = 'alerts.resolved'
@@ -18,8 +19,15 @@ export class AlertHistory {
 
   list(): ResolvedAlert[] {
     const oldest = this.#clock.now() - alertLimits.resolvedMs
-    const stored = (this.#values.read(valueKey)?.value ?? []) as ResolvedAlert[]
-    return stored.filter(({ resolvedAt }) => resolvedAt > oldest)
+    return this.#stored().filter(({ resolvedAt }) => resolvedAt > oldest)
+  }
+
+  /** Changes the texts, for example after an erasure. @param change returns its argument to keep it */
+  rewrite(change: <Stored extends Wording>(stored: Stored) => Stored): void {
+    for (const known of this.#open.values()) known.alert = change(known.alert)
+    const stored = this.#stored()
+    const changed = stored.map(change)
+    if (changed.some((alert, at) => alert !== stored[at])) this.#values.note(valueKey, changed)
   }
 
   observe(collected: Collected): void {
@@ -34,5 +42,9 @@ export class AlertHistory {
     for (const [key, alert] of open) this.#open.set(key, { alert, seenAt })
     if (ended.length > 0)
       this.#values.note(valueKey, [...ended, ...this.list()].slice(0, alertLimits.resolved))
+  }
+
+  #stored(): ResolvedAlert[] {
+    return (this.#values.read(valueKey)?.value ?? []) as ResolvedAlert[]
   }
 }

@@ -2,6 +2,7 @@ import { nodeCall, noInput } from '../../../data/calls/definition.ts'
 import type { NodeCalls, NodeOperation } from '../../../data/calls/node-calls.ts'
 import type { CallHandlers } from '../../../data/calls/relay-calls.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
+import { withinLimits } from './alert-texts.ts'
 import { collectorLimits, limitAlerts, type ReportedAlert, reported } from './collector.ts'
 
 export interface NodeAlertsOptions {
@@ -22,7 +23,4 @@ export const shareRelayAlerts = (calls: CallHandlers, alerts: NodeAlertsOptions[
   void calls.handle(openCall, () => openAlerts(alerts))
 
 const openAlerts = (alerts: NodeAlertsOptions['alerts']): ReportedAlert[] =>
-  limitAlerts(alerts.list(), collectorLimits.alertsPerNode).map((alert) => ({
-    ...alert,
-    message: alert.message.slice(0, collectorLimits.messageChars),
-  }))
+  limitAlerts(alerts.list(), collectorLimits.alertsPerNode).map(withinLimits)

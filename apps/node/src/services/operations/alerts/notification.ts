@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto'
 import { type AlertRule, alertKey } from '@holdfast/api/contract/alerts'
-import type { Alert } from '@holdfast/api/contract/overview'
+import { inEnglish, joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { oneLine } from '@holdfast/api/contract/printable'
-import { utc } from '../../../platform/alerts.ts'
+import { utcValue } from '../../../platform/alerts.ts'
+import { textOf, verbatim } from '../../../platform/texts.ts'
 import type { OpenAlert } from './collector.ts'
 
 export interface AlertEvent {
@@ -19,7 +20,7 @@ export interface Notification {
   /** The same for the same events, on every node. */
   id: string
   subject: string
-  text: string
+  text: NodeText
   isSevere: boolean
   /** Only of a rule that rings, unless it is a test. */
   event?: AlertEvent
@@ -32,38 +33,48 @@ export const ruleKey = ({ id, target }: AlertRule): string =>
 /** With 500 characters each, they fit into one message. */
 const maxListed = 9
 
-const levelWords: Record<Alert['level'], string> = { alert: 'Alert', warning: 'Warning', info: 'Notice' }
+function heading({ kind, alert: { level, code, node } }: AlertEvent): NodeText {
+  if (kind !== 'open') return msg`Resolved: ${code} on ${node}`
+  return {
+    alert: msg`Alert: ${code} on ${node}`,
+    warning: msg`Warning: ${code} on ${node}`,
+    info: msg`Notice: ${code} on ${node}`,
+  }[level]
+}
 
-const heading = ({ kind, alert }: AlertEvent): string =>
-  `${kind === 'open' ? levelWords[alert.level] : 'Resolved'}: ${alert.code} on ${alert.node}`
+/** A text with a line break or a control character loses its ID, so that it cannot imitate another paragraph in any language. */
+function asLine(text: NodeText): NodeText {
+  const english = inEnglish(text)
+  return oneLine(english) === english ? text : verbatim(oneLine(english))
+}
 
-function paragraph(event: AlertEvent): string {
-  const { message, since } = event.alert
+function paragraph(event: AlertEvent): NodeText {
+  const [message, since] = [asLine(textOf(event.alert)), utcValue(event.alert.since)]
   const body = {
-    open: `${message} (since ${utc(since)})`,
-    resolved: `The alert was: ${message}`,
-    missed: `The alert began at ${utc(since)} and ended before it could be delivered: ${message}`,
+    open: msg`${message} (since ${since})`,
+    resolved: msg`The alert was: ${message}`,
+    missed: msg`The alert began at ${since} and ended before it could be delivered: ${message}`,
   }[event.kind]
-  return `${oneLine(heading(event))}\n${oneLine(body)}`
+  return joinTexts([asLine(heading(event)), body], '\n')
 }
 
 /** Alerts with the same message are listed once. */
-function paragraphs(event: AlertEvent): string[] {
+function paragraphs(event: AlertEvent): NodeText[] {
   const others = new Map(event.listed?.map((alert) => [alert.message, alert]))
   others.delete(event.alert.message)
   const shown = [...others.values()].slice(0, maxListed).map((alert) => paragraph({ kind: 'open', alert }))
-  return [paragraph(event), ...shown, ...(others.size > maxListed ? [moreText()] : [])]
+  return [paragraph(event), ...shown, ...(others.size > maxListed ? [moreText] : [])]
 }
 
-const moreText = (): string => 'The Alerts page lists further alerts.'
+const moreText = msg`The Alerts page lists further alerts.`
 
 /** One notification for all events, so that a burst of alerts is one mail. */
 function notificationText(events: readonly AlertEvent[]): Omit<Notification, 'id'> {
   const [first] = events
   const more = events.length > 1 ? ` and ${events.length - 1} more` : ''
   return {
-    subject: first === undefined ? '' : oneLine(`${heading(first)}${more}`),
-    text: events.flatMap(paragraphs).join('\n\n'),
+    subject: first === undefined ? '' : oneLine(`${inEnglish(heading(first))}${more}`),
+    text: joinTexts(events.flatMap(paragraphs), '\n\n'),
     isSevere: events.some(({ kind, alert }) => kind !== 'resolved' && alert.level === 'alert'),
   }
 }

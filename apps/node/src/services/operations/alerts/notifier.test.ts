@@ -1,12 +1,16 @@
 import { setImmediate } from 'node:timers/promises'
 import { type AlertRule, alertKey } from '@holdfast/api/contract/alerts'
+import { inEnglish, msg, personValue } from '@holdfast/api/contract/node-text'
 import { expect, test } from 'vitest'
 import { testValues } from '../../../data/node-values-fixture.ts'
 import { Alerts } from '../../../platform/alerts.ts'
+import { wording } from '../../../platform/texts.ts'
 import { version } from '../../../platform/version.ts'
 import { legacyAlertKey } from '../../../state/alert-key.ts'
 import { type Notified, withChanges } from '../../../state/alert-settings.ts'
+import { erasedPersonName } from '../../../state/erased.ts'
 import { testFaults } from '../../alarms/intake/node-faults-fixture.ts'
+import { withoutErasedNames } from './alert-texts.ts'
 import { ChannelPosts } from './channel-posts.ts'
 import type { Collected, OpenAlert } from './collector.ts'
 import { MailError } from './mail/problems.ts'
@@ -35,6 +39,8 @@ function facility(rule = mailRule) {
     sent: [] as string[],
     texts: [] as string[],
     keyOf: alertKey,
+    people: new Map<string, { status: string }>(),
+    recorded: () => recorded,
     attempts: 0,
     isRelayUp: true,
     /** The relay's answer to each mail. */
@@ -56,6 +62,7 @@ function facility(rule = mailRule) {
       },
       unrecorded: new UnrecordedStore(values).of(rule.id, 'target'),
       keyOf: (alert) => world.keyOf(alert),
+      scrub: (entry) => withoutErasedNames(entry, { people: world.people } as never),
       isMuted: () => world.isMuted,
       hasAlarm: (_rule, alert) => posts.hasAlarm(log, alert),
       deliver: async (_rule, notification) => {
@@ -64,7 +71,7 @@ function facility(rule = mailRule) {
         if (!world.isRelayUp) throw new Error('Connection refused.')
         await world.reply()
         world.sent.push(subject)
-        world.texts.push(text)
+        world.texts.push(inEnglish(text))
         if (rule.target.kind === 'channel') await posts.post(log, rule, notification)
       },
     })
@@ -94,6 +101,24 @@ test('an alert is sent once, again when it gets worse, and then its all-clear', 
   await run(100, [disk])
   await run(100, [])
   expect(world.sent).toEqual([opened, 'Alert: disk on a', resolved])
+})
+
+test('a changed text sends and records nothing, and the all-clear omits an erased name', async () => {
+  const { world, start } = facility(ringing)
+  const { run } = start()
+  const ann = personValue({ id: 'p_ann', displayName: 'Ann' })
+  const counted = (count: number) => ({ ...disk, ...wording(msg`${ann} has ${count} files.`) })
+  await run(100, [counted(1)])
+  const before = world.recorded()
+  await run(100, [counted(2)])
+  expect(world.recorded()).toBe(before)
+  expect(Object.values(before)).toMatchObject([{ text: counted(1).text }])
+  world.people.set('p_ann', { status: 'erased' })
+  await run(1, [])
+  expect(JSON.stringify(world.recorded())).not.toContain('Ann')
+  await run(100, [])
+  expect(world.sent).toEqual([opened, resolved])
+  expect(world.texts[1]).toBe(`${resolved}\nThe alert was: ${erasedPersonName} has 1 files.`)
 })
 
 test('a brief alert is not sent, and a flapping one is sent once', async () => {

@@ -6,9 +6,11 @@ import {
   isFacilityAlert,
   severity,
 } from '@holdfast/api/contract/alerts'
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { backoffMs } from '../../../platform/jobs/backoff.ts'
+import { errorText } from '../../../platform/texts.ts'
 import {
   maxNotifiedPerRule,
   type Notified,
@@ -16,6 +18,7 @@ import {
   withChanges,
 } from '../../../state/alert-settings.ts'
 import { isOver, withSummary } from './alert-relations.ts'
+import { withinLimits } from './alert-texts.ts'
 import { type Collected, isUndecided, type OpenAlert } from './collector.ts'
 import { MailError, silentRelayAdvice } from './mail/problems.ts'
 import { type AlertEvent, type Notification, notificationOf, ruleKey } from './notification.ts'
@@ -62,6 +65,8 @@ export interface NotifierOptions {
   /** Node-local storage for the changes that `record` has not taken yet. Absent if the record itself is node-local. */
   unrecorded?: { load(): NotifiedChanges; save(changes: NotifiedChanges): void }
   keyOf: (alert: OpenAlert) => string
+  /** Removes the names of erased people. Returns its argument if there are none. */
+  scrub: (entry: Notified) => Notified
   isMuted: (alert: OpenAlert) => boolean
   /** Whether a ringing rule's channel has an active alarm about the alert. */
   hasAlarm: (rule: AlertRule, alert: OpenAlert) => boolean
@@ -76,10 +81,11 @@ interface Episode {
 }
 
 /** Only these fields are replicated. */
-const entryOf = ({ level, code, message, since, node }: OpenAlert, isSent: boolean): Notified => ({
-  ...{ level, code, message, since, node },
-  isSent,
-})
+function entryOf(alert: OpenAlert, isSent: boolean): Notified {
+  const { level, code, message, since, node } = alert
+  const { text, message: shortened } = withinLimits(alert)
+  return { level, code, message, ...(text && shortened === message && { text }), since, node, isSent }
+}
 
 /** Without a quorum, an alarm rings from the spool. Pagers and the chat announce the lost quorum itself. */
 const canSendAlone = ({ target, ackWithinMs }: AlertRule, { alert, isQuiet }: AlertEvent): boolean =>
@@ -117,7 +123,7 @@ export class RuleNotifier {
       this.#reportOverflow(rule, [])
       this.#succeeded(rule.id)
     } else {
-      this.#migrateKeys()
+      this.#updateEntries()
       const events = this.#due(rule, this.#leaveToSites(rule, collected), duty)
       this.#owe(events)
       this.#save()
@@ -170,11 +176,13 @@ export class RuleNotifier {
     return withChanges(this.#o.recorded(), this.#unrecorded)
   }
 
-  /** Some keys change when the last core node is updated. */
-  #migrateKeys(): void {
-    for (const [key, alert] of Object.entries(this.#notified()))
-      if (key !== this.#o.keyOf(alert))
-        Object.assign(this.#unrecorded, { [key]: null, [this.#o.keyOf(alert)]: alert })
+  /** Some keys change when the last core node is updated. An all-clear quotes its entry, so an erasure changes that too. */
+  #updateEntries(): void {
+    for (const [key, entry] of Object.entries(this.#notified())) {
+      const [currentKey, scrubbed] = [this.#o.keyOf(entry), this.#o.scrub(entry)]
+      if (key !== currentKey) this.#unrecorded[key] = null
+      if (key !== currentKey || scrubbed !== entry) this.#unrecorded[currentKey] = scrubbed
+    }
   }
 
   /** Removes the alerts that an edge node has posted itself, and for which it also posts the all-clear. */
@@ -275,7 +283,7 @@ export class RuleNotifier {
     const [worst] = omitted.toSorted((a, b) => severity(b.level) - severity(a.level))
     if (worst === undefined) this.#o.alerts.clear(overflowCode(id))
     else {
-      const message = `The notification rule "${name}" has too many open alerts, and has not sent ${omitted.length} of them, including ${worst.code} on ${worst.node}. Read them on the Alerts page.`
+      const message = msg`The notification rule "${name}" has too many open alerts, and has not sent ${omitted.length} of them, including ${worst.code} on ${worst.node}. Read them on the Alerts page.`
       this.#o.alerts.raise(worst.level, overflowCode(id), message)
     }
   }
@@ -306,7 +314,7 @@ export class RuleNotifier {
       if (error instanceof MailError && error.isPermanent)
         this.#rejected = { id: notification.id, retryAt: clock.monotonic() + notifierLimits.rejectedRetryMs }
       this.#retryAt = clock.monotonic() + backoffMs(notifierLimits.retry[rule.target.kind], ++this.#failures)
-      const message = `The notification rule "${rule.name}" cannot deliver, and keeps retrying. ${(error as Error).message}`
+      const message = msg`The notification rule "${rule.name}" cannot deliver, and keeps retrying. ${errorText(error)}`
       alerts.raise('warning', deliveryAlertCode(rule.id), message)
       return
     } finally {
@@ -332,7 +340,7 @@ export class RuleNotifier {
     const { clock, alerts } = this.#o
     const { stuckAfterMs } = notifierLimits
     if (target.kind !== 'mail' || clock.monotonic() - (this.#sendingSince ?? Infinity) < stuckAfterMs) return
-    const message = `The notification rule "${name}" has waited over ${stuckAfterMs / 1000} s for the mail relay, and keeps waiting. ${silentRelayAdvice}`
+    const message = msg`The notification rule "${name}" has waited over ${stuckAfterMs / 1000} s for the mail relay, and keeps waiting. ${silentRelayAdvice}`
     alerts.raise('warning', deliveryAlertCode(id), message)
   }
 

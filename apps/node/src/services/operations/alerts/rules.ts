@@ -8,6 +8,7 @@ import type {
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { features } from '@holdfast/api/contract/features'
+import { msg, personValue } from '@holdfast/api/contract/node-text'
 import type { Authority } from '../../../data/authority.ts'
 import { newId } from '../../../platform/random.ts'
 import { alertSenderName } from '../../../state/built-in-programs.ts'
@@ -84,11 +85,11 @@ export class AlertRules {
       return kept && rule.target.kind === 'channel' ? { ...rule, ackWithinMs: kept } : rule
     }
     if (rule.target.kind !== 'channel')
-      throw new HoldfastError('bad-request', 'Only a rule that posts to a channel can ring.')
+      throw new HoldfastError('bad-request', msg`Only a rule that posts to a channel can ring.`)
     if (!coreSupports(directory, 'alertAlarms'))
       throw new HoldfastError(
         'conflict',
-        `A rule that rings needs version ${features.alertAlarms} on every core node; update them first.`,
+        msg`A rule that rings needs version ${features.alertAlarms} on every core node; update them first.`,
       )
     return { ...rule, ackWithinMs }
   }
@@ -108,14 +109,14 @@ export class AlertRules {
   async test({ id }: { id: string }, caller: Caller): Promise<void> {
     const { directory } = this.#o
     const rule = directory.settings.get('alerts.config').rules.find((each) => each.id === id)
-    if (rule === undefined) throw new HoldfastError('not-found', 'This rule no longer exists.')
+    if (rule === undefined) throw new HoldfastError('not-found', msg`This rule no longer exists.`)
     if (rule.target.kind === 'channel')
       admit('send', directory.channels.get(rule.target.channel), directory.people.get(caller.personId))
-    if (this.#testing.has(id)) throw new HoldfastError('busy', 'A test of this rule is still running.')
+    if (this.#testing.has(id)) throw new HoldfastError('busy', msg`A test of this rule is still running.`)
     this.#testing.add(id)
     try {
-      const action = rule.ackWithinMs ? 'Acknowledge it to end the test.' : 'No action is needed.'
-      const text = `Test of the notification rule "${rule.name}", sent by ${caller.name}. ${action}`
+      const action = rule.ackWithinMs ? msg`Acknowledge it to end the test.` : msg`No action is needed.`
+      const text = msg`Test of the notification rule "${rule.name}", sent by ${personValue({ id: caller.personId, displayName: caller.name })}. ${action}`
       await this.#delivery.test(rule, {
         id: newId('m'),
         subject: 'Test',

@@ -1,4 +1,5 @@
 import { type AlertRule, alertKey, alertRuleDefaults } from '@holdfast/api/contract/alerts'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { testValues } from '../../../data/node-values-fixture.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { startJobs } from '../../../platform/jobs/jobs-fixture.ts'
@@ -25,6 +26,7 @@ export function testSite({ isRelay = false } = {}) {
   const collector = new AlertCollector({
     clock,
     own: () => ({ name: 'core', alerts: [] }),
+    scrub: (alert) => alert,
     members: () => [],
     edges: () => [{ ...pier, state: link.isUp ? 'connected' : 'cut' }],
     fetch: async () => {
@@ -42,9 +44,10 @@ export function testSite({ isRelay = false } = {}) {
     },
     unrecorded: new UnrecordedStore(testValues(clock)).of(rule.id, 'mail'),
     keyOf: alertKey,
+    scrub: (entry) => entry,
     isMuted: () => false,
     hasAlarm: () => false,
-    deliver: async (_rule, { text }) => void sent.push(...text.split('\n\n')),
+    deliver: async (_rule, { text }) => void sent.push(...inEnglish(text).split('\n\n')),
   })
   const run = async () => {
     report.update()

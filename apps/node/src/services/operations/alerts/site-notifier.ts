@@ -1,13 +1,17 @@
 import { type AlertRule, alertKey, isFacilityAlert, severity } from '@holdfast/api/contract/alerts'
+import { TextError } from '@holdfast/api/contract/errors'
+import { joinTexts, msg } from '@holdfast/api/contract/node-text'
 import type { Alert } from '@holdfast/api/contract/overview'
 import type { NodeValues } from '../../../data/node-values.ts'
 import type { LinkState } from '../../../edge/link/link-status.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { wording } from '../../../platform/texts.ts'
 import { withChanges } from '../../../state/alert-settings.ts'
 import { may } from '../../../state/conversation.ts'
 import { ringingChannel } from '../../../state/site-alert-rules.ts'
 import { withSummary } from './alert-relations.ts'
+import { withinLimits, withoutErasedNames } from './alert-texts.ts'
 import { ChannelPosts, type ChannelPostsOptions, type Poster } from './channel-posts.ts'
 import { collectorLimits, disconnectedText, type OpenAlert, type ReportedAlert } from './collector.ts'
 import { ruleKey } from './notification.ts'
@@ -74,8 +78,13 @@ export class SiteNotifier {
       : (this.#outage ?? { noticedAt: clock.monotonic(), since: since ?? clock.now() })
     if (this.#outage === null || clock.monotonic() - this.#outage.noticedAt < collectorLimits.graceMs)
       return []
-    const message = `${disconnectedText(node)} Check the link, and that the core is running and has a quorum.`
-    return [{ level: 'alert', code: 'site-disconnected', message, since: this.#outage.since, node }]
+    const message = joinTexts([
+      disconnectedText(node),
+      msg`Check the link, and that the core is running and has a quorum.`,
+    ])
+    return [
+      { level: 'alert', code: 'site-disconnected', ...wording(message), since: this.#outage.since, node },
+    ]
   }
 
   get #config() {
@@ -98,7 +107,7 @@ export class SiteNotifier {
   #asPosted(alert: Alert): OpenAlert {
     const node = this.#node
     const code = isFacilityAlert(alert.code) ? `${alert.code}:${node}` : alert.code
-    return { ...alert, code, node, message: alert.message.slice(0, collectorLimits.messageChars) }
+    return withinLimits({ ...alert, code, node })
   }
 
   #isMuted(alert: OpenAlert): boolean {
@@ -135,6 +144,7 @@ export class SiteNotifier {
       recorded,
       record: async (changes) => save(withChanges(recorded(), changes)),
       keyOf: alertKey,
+      scrub: (entry) => withoutErasedNames(entry, this.#o.directory),
       isMuted: (alert) => this.#isMuted(alert),
       hasAlarm: (current, alert) => {
         const poster = this.#posterOf(current)
@@ -142,7 +152,7 @@ export class SiteNotifier {
       },
       deliver: async (current, notification) => {
         const poster = this.#posterOf(current)
-        if (poster === undefined) throw new Error('The site may no longer post in the channel.')
+        if (poster === undefined) throw new TextError(msg`The site may no longer post in the channel.`)
         await this.#posts.post(poster, current, notification)
       },
     })

@@ -1,3 +1,4 @@
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Clock } from '../../../platform/clock.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { lastIssuedTokens } from '../../../state/newest-token.ts'
@@ -11,7 +12,8 @@ import type { TlsServer } from './certificate-probe.ts'
 export interface TlsPeer {
   /** The suffix of its alert code. */
   id: string
-  noun: string
+  /** Completes "The certificate of". */
+  noun: NodeText
   /** PEM certificates that were configured for it. */
   ca: string | null
   server: TlsServer
@@ -46,7 +48,7 @@ export function* tlsPeers(directory: Directory): Generator<TlsPeer> {
     const program = people.get(id)
     if (!program?.pushTo || new URL(program.pushTo).protocol !== 'https:') continue
     const { name, pushCa: ca, pushTo } = program
-    const noun = `the receiver of the outgoing webhook ${name}`
+    const noun = msg`the receiver of the outgoing webhook ${name}`
     yield { id: `webhook:${name}`, noun, ca, server: serverOf(pushTo) }
   }
   const { relay } = settings.get('alerts.config')
@@ -56,23 +58,38 @@ export function* tlsPeers(directory: Directory): Generator<TlsPeer> {
       port: relay.port,
       ...(relay.security === 'starttls' && { startTls: 'smtp' }),
     }
-    yield { id: 'mail-relay', noun: 'the mail relay', ca: relay.ca, server }
+    yield { id: 'mail-relay', noun: msg`the mail relay`, ca: relay.ca, server }
   }
   const log = settings.get('audit.forwarding').server
   if (log !== null)
-    yield { id: 'log-server', noun: 'the log server', ca: log.ca, server: { host: log.host, port: log.port } }
+    yield {
+      id: 'log-server',
+      noun: msg`the log server`,
+      ca: log.ca,
+      server: { host: log.host, port: log.port },
+    }
   const ldap = settings.get('ldap.config')?.config
   if (ldap)
     for (const [index, url] of ldap.urls.entries())
-      yield { id: `directory:${index + 1}`, noun: 'the directory server', ca: ldap.ca, server: serverOf(url) }
+      yield {
+        id: `directory:${index + 1}`,
+        noun: msg`the directory server`,
+        ca: ldap.ca,
+        server: serverOf(url),
+      }
   const oidc = settings.get('oidc').config
   if (oidc) {
     const { issuer, ca } = oidc
-    yield { id: 'identity-provider', noun: 'the identity provider', ca, server: serverOf(issuer), issuer }
+    yield { id: 'identity-provider', noun: msg`the identity provider`, ca, server: serverOf(issuer), issuer }
   }
   for (const scope of new Set([coreScope, ...servingEdges(directory).map((edge) => edge.scope)])) {
     const acme = settings.get(`certificate:${scope}`).acme?.config
     if (acme)
-      yield { id: `acme:${scope}`, noun: 'the ACME server', ca: acme.ca, server: serverOf(acme.directoryUrl) }
+      yield {
+        id: `acme:${scope}`,
+        noun: msg`the ACME server`,
+        ca: acme.ca,
+        server: serverOf(acme.directoryUrl),
+      }
   }
 }

@@ -1,4 +1,5 @@
 import { type CardSettings, type NetworkCard, primaryOf } from '@holdfast/api/contract/machine'
+import { msg } from '@holdfast/api/contract/node-text'
 import { networkCards } from '../../../machine/network/cards.ts'
 import { savedCards } from '../../../machine/network/saved-network.ts'
 import type { AppliancePaths } from '../../../machine/paths.ts'
@@ -19,7 +20,7 @@ function replacementFindings(settings: CardSettings[], cards: NetworkCard[]): Fi
   const known = settings.flatMap(({ mac, backups = [] }) => [mac, ...backups])
   if (lost.length === 0 || cards.every(({ mac }) => known.includes(mac))) return []
   const addresses = lost.flatMap((card) => card.addresses).join(', ')
-  const message = `The network card with the static address ${addresses} is gone, and a new card uses DHCP. Save the network settings of the new card.`
+  const message = msg`The network card with the static address ${addresses} is gone, and a new card uses DHCP. Save the network settings of the new card.`
   return [{ level: 'warning', code: 'card-replaced', message }]
 }
 
@@ -30,6 +31,6 @@ function bondFindings(settings: CardSettings[], cards: NetworkCard[]): Finding[]
     .map(({ name }) => ({
       level: 'warning',
       code: `bond-link:${name}`,
-      message: `The bonded network card ${name} has no link. Check the card, its cable and its switch.`,
+      message: msg`The bonded network card ${name} has no link. Check the card, its cable and its switch.`,
     }))
 }

@@ -3,6 +3,7 @@
 import { isIP } from 'node:net'
 import type { NetworkInterfaceInfo } from 'node:os'
 import type { Platform } from '@holdfast/api/contract/node-config'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import type { Config, ConfigKey } from '../../../config/config.ts'
 import { ownInterfaces } from '../../../platform/addresses.ts'
 import { listenProblem, probeTcpPort } from '../../../platform/listen-problem.ts'
@@ -101,6 +102,6 @@ async function bindProblem(
     await probeTcpPort(host, port)
     return null
   } catch (error) {
-    return listenProblem(error, { host, port, platform })
+    return inEnglish(listenProblem(error, { host, port, platform }))
   }
 }

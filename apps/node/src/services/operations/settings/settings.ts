@@ -1,6 +1,7 @@
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { roleSchema } from '@holdfast/api/contract/names'
+import { msg } from '@holdfast/api/contract/node-text'
 import type {
   FacilitySettings,
   NodeSettings,
@@ -66,7 +67,7 @@ export class SettingsService implements Part {
   private validate(keys: Iterable<string>): void {
     for (const key of keys) {
       const code = `setting-invalid:${key}` as const
-      const message = `The stored setting ${key} is not valid for this version, and is used unchanged. Update this node, or save the setting again.`
+      const message = msg`The stored setting ${key} is not valid for this version, and is used unchanged. Update this node, or save the setting again.`
       if (this.directory.settings.isInvalid(key)) this.alerts.raise('warning', code, message)
       else this.alerts.clear(code)
     }

@@ -1,7 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { HoldfastError } from '@holdfast/api/contract/errors'
+import { HoldfastError, TextError } from '@holdfast/api/contract/errors'
+import { inEnglish, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Standing } from '../../../../data/standing.ts'
 import type { Clock } from '../../../../platform/clock.ts'
+import { errorText, verbatim } from '../../../../platform/texts.ts'
 import type { Directory, PersonRecord } from '../../../../state/directory.ts'
 import type { Budgets } from '../../../messaging/budgets/budgets.ts'
 import type { Enclosure, SpooledAlarm } from '../alarm.ts'
@@ -88,7 +90,7 @@ export class Dispatcher {
       const isRefused = canRefuse && full === entry.lane && this.#unconfirmed.has(entry)
       const dropped = isRefused ? [entry] : expendable(full)
       if (dropped.length === 0) break
-      for (const each of dropped) this.#drop(each, 'The spool is full.')
+      for (const each of dropped) this.#drop(each, msg`The spool is full.`)
     }
     if (failure !== undefined) this.#hold(entry, failure)
     entry.isRetry = entry.lane.retryAt > 0
@@ -150,19 +152,19 @@ export class Dispatcher {
     const { poster, directory, hasToken } = this.#o
     const { alarm, lane } = entry
     const program = directory.people.get(alarm.programId)
-    if (program?.status !== 'active') return this.#drop(entry, 'The program is suspended.')
+    if (program?.status !== 'active') return this.#drop(entry, msg`The program is suspended.`)
     const delivery = this.#deliveryOf(entry, program)
     const { channels, unreplicated } = poster.routeOf(delivery.alarm)
     const skipped = unreplicatedCause(unreplicated)
     if (channels.length === 0)
       return this.#drop(
         entry,
-        skipped ?? 'The program has no assigned channel at this node, or only archived ones.',
+        skipped ?? msg`The program has no assigned channel at this node, or only archived ones.`,
       )
     // A request was authenticated and counted when it arrived.
     const isFromDevice = alarm.request === undefined
     if (isFromDevice && !hasToken(program.id))
-      return this.#hold(entry, 'The program has no valid token. Rotate its token.')
+      return this.#hold(entry, new TextError(msg`The program has no valid token. Rotate its token.`))
     try {
       lane.posting = entry
       if (isFromDevice && this.#rateWaitMs(lane) > 0 && !poster.isRepeat(delivery))
@@ -179,7 +181,7 @@ export class Dispatcher {
       this.#finish(entry, true)
     } catch (error) {
       if (isTemporary(error)) this.#hold(entry, error)
-      else this.#drop(entry, messageOf(error))
+      else this.#drop(entry, errorText(error))
     } finally {
       lane.posting = null
     }
@@ -195,7 +197,7 @@ export class Dispatcher {
   #throttle({ alarm, lane }: Waiting): void {
     this.#o.budgets.note('alarms', alarm.programId)
     lane.round ??= new Set()
-    lane.obstacle = 'The device exceeds its rate limit.'
+    lane.obstacle = msg`The device exceeds its rate limit.`
   }
 
   #rateWaitMs(lane: Lane): number {
@@ -240,7 +242,7 @@ export class Dispatcher {
 
   #hold({ lane }: Waiting, error: unknown): void {
     lane.error = error
-    lane.obstacle = messageOf(error)
+    lane.obstacle = withoutChatAdvice(errorText(error))
     lane.retryAt = this.#o.clock.monotonic() + dispatchLimits.retryMs
     for (const each of lane.waiting) {
       each.isRetry = true
@@ -248,7 +250,7 @@ export class Dispatcher {
     }
   }
 
-  #drop(entry: Waiting, reason: string): void {
+  #drop(entry: Waiting, reason: NodeText): void {
     this.#o.drops.add(entry.alarm, 'not-stored', reason)
     this.#finish(entry, false)
   }
@@ -270,14 +272,18 @@ export class Dispatcher {
   }
 }
 
-function unreplicatedCause(channels: readonly string[]): string | null {
+function unreplicatedCause(channels: readonly string[]): NodeText | null {
   if (channels.length === 0) return null
   const names = channels.slice(0, dispatchLimits.namesPerAlert)
   if (names.length < channels.length) names.push('…')
-  return `It was not posted in ${names.join(', ')}, which this edge node does not replicate. Point the device at a core node, or assign only replicated channels to its program.`
+  return msg`It was not posted in ${names.join(', ')}, which this edge node does not replicate. Point the device at a core node, or assign only replicated channels to its program.`
 }
 
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error))
+/** A read-only node's error ends with advice for chat users, which is wrong in an alert that outlasts the outage. */
+function withoutChatAdvice(text: NodeText): NodeText {
+  return verbatim(inEnglish(text).replace(/ For now you can read.*/, ''))
+}
+
 const headOf = (lane: Lane) => lane.waiting[0] as Waiting
 const isLong = (lane: Lane) => Number(lane.waiting.length > dispatchLimits.shortLane)
 const byTurn = (a: Lane, b: Lane) => isLong(a) - isLong(b) || headOf(a).alarm.no - headOf(b).alarm.no

@@ -1,5 +1,5 @@
-import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { text as readText } from 'node:stream/consumers'
 import { rates } from '@holdfast/api/contract/budgets'
 import { expect, test } from 'vitest'
@@ -143,13 +143,38 @@ test('alerts about input survive a restart, and end after a day', async () => {
   expect(await first.send('hot')).toBe(false)
   await first.intake.stop()
   appendFileSync(join(first.path, 'spool/alarms.jsonl'), 'damage\n')
+  facility.clock.advance(1)
   const { intake, raised } = facility.start()
   await intake.start()
   expect(await raised()).toMatch(
-    /dropped:ups .*suspended.*\n.*damaged.*\n.*sender Input from 10.9.9.9.*\n.*sender:10.9.9.9 .*\n.*refused:ups .*unreadable/,
+    /dropped:ups .*suspended.*\n.*damaged.*\n.*refused:ups .*unreadable.*\n.*sender Input from 10.9.9.9.*\n.*sender:10.9.9.9 /,
   )
   facility.clock.advance(alertLimits.keepDroppedMs)
   expect(await raised()).toBe('')
+})
+
+test('the alerts in a spool of 0.4.0 move to the incidents, and keep counting', async () => {
+  const facility = new TestFacility()
+  const first = facility.start()
+  const stored = {
+    level: 'warning',
+    message: 'Input from ups was refused.',
+    count: 41,
+    at: facility.clock.now(),
+    keepMs: 60_000,
+  }
+  const file = join(first.path, 'spool/alarms.jsonl')
+  mkdirSync(dirname(file), { recursive: true })
+  writeFileSync(file, `${JSON.stringify([['alert', 'input-refused:ups', stored]])}\n`)
+  await first.intake.start()
+  expect(await first.raised()).toBe('warning input-refused:ups Input from ups was refused.')
+  await first.intake.stop()
+  expect(readFileSync(file, 'utf8')).not.toContain('refused')
+  const { intake, raised } = facility.start()
+  await intake.start()
+  await raised()
+  intake.forProtocol('snmp').drop(address, 'malformed', '')
+  expect(await raised()).toContain('(42 in total')
 })
 
 test('a stopping node answers every waiting sender, and posts the confirmed alarm after its restart', async () => {

@@ -2,6 +2,7 @@ import { readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { deserialize, serialize } from 'node:v8'
 import { priorities } from '@holdfast/api/contract/names'
+import type { NodeText } from '@holdfast/api/contract/node-text'
 import type { Clock } from '../../../../platform/clock.ts'
 import { atomicWriteFile, ensureDir } from '../../../../platform/files.ts'
 import { type Enclosure, laneOf, type SpooledAlarm, spooledAlarmSchema } from '../alarm.ts'
@@ -39,7 +40,7 @@ export interface Lane {
   attachmentBytes: number
   posting: Waiting | null
   /** The reason why its latest attempt failed or had to wait. */
-  obstacle: string | null
+  obstacle: NodeText | null
   /** The error of its latest failed attempt. */
   error?: unknown
   /** Monotonic. */

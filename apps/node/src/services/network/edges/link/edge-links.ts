@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream'
 import { type EdgeView, type LineSettings, lineSettings } from '@holdfast/api/contract/edges'
 import { closeCodes } from '@holdfast/api/contract/frames'
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Listeners } from '../../../../data/changes.ts'
 import type { Part } from '../../../../data/part.ts'
 import { type BundleSource, LinkStreams, type SiteLink } from '../../../../edge/link/link-streams.ts'
@@ -291,7 +292,7 @@ export class EdgeLinks implements Part {
       alerts.raise(
         'alert',
         'edge-copy',
-        `Two machines are running as the edge node ${edge.name}; one is a copy. No data is lost, but both are slow. Stop one, remove ${edge.name}, and join the other again.`,
+        msg`Two machines are running as the edge node ${edge.name}; one is a copy. No data is lost, but both are slow. Stop one, remove ${edge.name}, and join the other again.`,
       )
     const delayMs = watchLink(socket, clock)
     leaveReadOnly(socket, edge, this.#o.readOnly)

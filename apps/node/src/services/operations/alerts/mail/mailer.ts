@@ -1,5 +1,6 @@
 import type { AlertRule } from '@holdfast/api/contract/alerts'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { inEnglish, msg } from '@holdfast/api/contract/node-text'
 import { oneLine } from '@holdfast/api/contract/printable'
 import type { Authority } from '../../../../data/authority.ts'
 import { systemActor } from '../../../../state/commands.ts'
@@ -44,7 +45,7 @@ export class Mailer {
     const refusals = await this.#submit(mail, mail.to, timeout).catch((error: unknown) => {
       if (!timeout.aborted) throw error
       throw new MailError(
-        `The mail relay did not confirm the test within ${testTimeoutMs / 1000} s; real notifications wait longer. ${silentRelayAdvice} If the mail does not arrive, also check "SMTP server" and the firewall.`,
+        msg`The mail relay did not confirm the test within ${testTimeoutMs / 1000} s; real notifications wait longer. ${silentRelayAdvice} If the mail does not arrive, also check "SMTP server" and the firewall.`,
       )
     })
     if (refusals.length > 0) throw new MailError(refusalsText(refusals))
@@ -70,14 +71,14 @@ export class Mailer {
   }
 
   stop(): void {
-    this.#session.abort.abort(new MailError('The node is shutting down.'))
+    this.#session.abort.abort(new MailError(msg`The node is shutting down.`))
   }
 
   /** A corrected setting must not wait for the timeout of a connection that hangs. */
   #followRelay(): void {
     const relay = JSON.stringify(this.#o.directory.settings.get('alerts.config').relay)
     if (relay === this.#session.relay) return
-    this.#session.abort.abort(new MailError('The mail relay was changed during the delivery.'))
+    this.#session.abort.abort(new MailError(msg`The mail relay was changed during the delivery.`))
     this.#session = { relay, abort: new AbortController() }
     for (const queue of this.#queues.values()) queue.retryNow()
   }
@@ -103,7 +104,7 @@ export class Mailer {
       id,
       to: [...new Set(to)],
       subject: `[${facility}] ${subject}`,
-      text: `${text}\n\nThe Alerts page of ${facility} lists open alerts and their remedies.\n`,
+      text: `${inEnglish(text)}\n\nThe Alerts page of ${facility} lists open alerts and their remedies.\n`,
     }
   }
 
@@ -111,7 +112,7 @@ export class Mailer {
     const { directory, folder, clock, logger } = this.#o
     refuseInRestoreDrill(directory)
     const { relay } = directory.settings.get('alerts.config')
-    if (relay === null) throw new HoldfastError('not-found', 'No mail relay is set up.')
+    if (relay === null) throw new HoldfastError('not-found', msg`No mail relay is set up.`)
     this.#followRelay()
     const password = relay.sealedPassword && this.#unseal(relay.sealedPassword)
     const access = { relay, password, facilityCa: folder.trust.authority.certificate, nowMs: clock.now() }

@@ -2,7 +2,9 @@
  * Mails of one rule that only some of its recipients got. A deferred recipient (4xx) is retried alone, in the order of the mails, so
  * the others get no repeat and no delay. A rejected one (5xx) is reported, and tried again only with the next mail.
  */
+
 import { deliveryAlertCode } from '@holdfast/api/contract/alerts'
+import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import * as z from 'zod'
 import type { AlertCode } from '../../../../platform/alert-codes.ts'
 import type { Alerts } from '../../../../platform/alerts.ts'
@@ -44,12 +46,15 @@ export interface RecipientQueueOptions extends DeferredMailsOptions {
   submit: (mail: Mail, recipients: readonly string[]) => Promise<Refusal[]>
 }
 
-export function refusalsText(refusals: readonly Refusal[]): string {
+export function refusalsText(refusals: readonly Refusal[]): NodeText {
   const reasonOf = ({ recipient, reply, isPermanent }: Refusal) =>
-    `${isPermanent ? 'rejected' : 'deferred'} ${recipient} ("${reply}")`
-  const reasons = refusals.slice(0, 3).map(reasonOf)
-  const more = refusals.length > reasons.length ? ` and ${refusals.length - reasons.length} more` : ''
-  return `The mail relay ${reasons.join(', ')}${more}. Check the rule’s addresses, and that the relay accepts mail for them from this node.`
+    isPermanent ? msg`rejected ${recipient} ("${reply}")` : msg`deferred ${recipient} ("${reply}")`
+  const named = refusals.slice(0, 3)
+  const [reasons, others] = [joinTexts(named.map(reasonOf), ', '), refusals.length - named.length]
+  return joinTexts([
+    others > 0 ? msg`The mail relay ${reasons} and ${others} more.` : msg`The mail relay ${reasons}.`,
+    msg`Check the rule’s addresses, and that the relay accepts mail for them from this node.`,
+  ])
 }
 
 export class RecipientQueue {
@@ -213,7 +218,7 @@ export class RecipientQueue {
     const [oldest] = this.#ownMails()
     const isOverdue = oldest === undefined || clock.now() - oldest.at >= recipientLimits.alertAfterMs
     const reported = this.#refusals.filter(({ isPermanent }) => isPermanent || isOverdue)
-    const message = `The notification rule "${ruleName}" does not reach all recipients. ${refusalsText(reported)}`
+    const message = msg`The notification rule "${ruleName}" does not reach all recipients. ${refusalsText(reported)}`
     if (reported.length === 0) alerts.clear(this.#alertCode)
     else alerts.raise('warning', this.#alertCode, message)
   }

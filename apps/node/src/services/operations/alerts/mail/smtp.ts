@@ -6,10 +6,12 @@
  * 3. Authenticate, if the relay offers it.
  * 4. Send the envelope and the message. The relay accepts, defers or rejects each recipient by itself.
  */
+
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { TLSSocket } from 'node:tls'
 import type { MailRelay } from '@holdfast/api/contract/alerts'
+import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { caFingerprints, certificateProblem, quote } from '../../../../trust/certificate-problem.ts'
 import { tlsClientOptions } from '../../../../trust/tls-client.ts'
 import { explainSmtpError, MailError, type Phase, type SmtpError } from './problems.ts'
@@ -129,17 +131,17 @@ async function compose(from: string, { id, to, subject, text }: Mail): Promise<B
 
 function verifyCertificate(socket: unknown, { relay: { host, ca }, nowMs }: MailAccess): void {
   if (!(socket instanceof TLSSocket))
-    throw new MailError('The mail relay did not start TLS. Check "Encryption" and "Port".')
+    throw new MailError(msg`The mail relay did not start TLS. Check "Encryption" and "Port".`)
   if (socket.authorized) return
   // Node checks the name last, so the certificate is valid otherwise.
   const isOtherName = String(socket.authorizationError) === 'ERR_TLS_CERT_ALTNAME_INVALID'
   if (isOtherName && caFingerprints(ca).includes(socket.getPeerCertificate().fingerprint256)) return
   const { code, message } = certificateProblem(socket, { host, noun: 'mail relay' }, nowMs)
-  const advice: Partial<Record<typeof code, string>> = {
-    'unknown-ca': ' Enter it, or the relay’s own certificate, in "CA certificate".',
-    'wrong-host': ' Change "SMTP server", or enter the relay’s own certificate in "CA certificate".',
+  const advice: Partial<Record<typeof code, NodeText>> = {
+    'unknown-ca': msg`Enter it, or the relay’s own certificate, in "CA certificate".`,
+    'wrong-host': msg`Change "SMTP server", or enter the relay’s own certificate in "CA certificate".`,
   }
-  throw new MailError(message + (advice[code] ?? ''))
+  throw new MailError(joinTexts([message, advice[code] ?? []].flat()))
 }
 
 const refusalOf = ({ recipient = '', response = '', responseCode = 0 }: SmtpError): Refusal => ({

@@ -1,9 +1,11 @@
 /** The core's end of site updates: the API, the jobs and the alerts. */
+
 import { join } from 'node:path'
 import type { Caller } from '@holdfast/api/contract/calls'
 import type { EdgeView } from '@holdfast/api/contract/edges'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { features } from '@holdfast/api/contract/features'
+import { msg } from '@holdfast/api/contract/node-text'
 import type {
   SiteBundleView,
   SiteInstall,
@@ -24,6 +26,7 @@ import { AlertSet, type Finding } from '../../../../platform/alerts.ts'
 import { Job } from '../../../../platform/jobs/job.ts'
 import { newId } from '../../../../platform/random.ts'
 import { sentence } from '../../../../platform/sentence.ts'
+import { verbatim } from '../../../../platform/texts.ts'
 import { compareVersions, isVersion } from '../../../../platform/versions.ts'
 import { callerActor, systemActor } from '../../../../state/commands.ts'
 import { coreSupports } from '../../../../state/feature-gates.ts'
@@ -201,11 +204,11 @@ export class SiteUpdates implements Part, SiteUpdatesApi {
   #failureOf({ id, name }: Pick<SiteView, 'id' | 'name'>): Finding[] {
     const { update } = this.#o.directory.settings.get(siteKey(id))
     if (update?.state !== 'failed' && update?.state !== 'rolled-back') return []
-    const outcome = update.state === 'failed' ? 'failed' : 'was rolled back'
-    const cause = sentence(
-      `The update of ${name} to ${update.version} ${outcome}: ${update.reason ?? 'no reason given'}`,
-    )
-    const message = `${cause} Retry or dismiss the update on the Updates page.`
+    const cause = sentence(update.reason == null ? msg`no reason given` : verbatim(update.reason))
+    const message =
+      update.state === 'failed'
+        ? msg`The update of ${name} to ${update.version} failed: ${cause} Retry or dismiss the update on the Updates page.`
+        : msg`The update of ${name} to ${update.version} was rolled back: ${cause} Retry or dismiss the update on the Updates page.`
     return [{ level: 'warning', code: `site-update-failed:${id}`, message, since: update.at }]
   }
 
