@@ -26,7 +26,7 @@ const widthOf = (part: Locator) =>
     return image.naturalWidth
   })
 
-/** How much the browser keeps of uploads: what is known of each, and its content. */
+/** The number of uploads whose content the browser has stored. */
 const keptUploads = (page: Page) =>
   page.evaluate(
     () =>
@@ -229,7 +229,7 @@ test('what was attached and what waits for its files survive a reload', { tag: '
   await send(ana.page)
   await attach(ana.page, [{ ...longLog, name: 'attached.dat' }])
   await expect(ana.page.getByRole('listitem').filter({ hasText: 'attached.dat' })).toBeVisible()
-  await expect.poll(() => keptUploads(ana.page)).toBe(4)
+  await expect.poll(() => keptUploads(ana.page)).toBe(2)
   await ana.page.unroute('**/files/uploads/*')
   await ana.page.reload()
   await expect(message(ana.page, 'Sent before the reload')).toContainText('pump.dat')

@@ -28,6 +28,14 @@ export const paths = {
     if (options.hasLostAlarms) query.set('alarms', 'stopped')
     return query.size > 0 ? `/login?${query}` : '/login'
   },
+  /**
+   * Ends this browser's session at an origin if it is one of `sessions`. Without them, it continues a sign-out that began here.
+   * @param returns go back to the previous page afterwards, instead of opening the sign-in page
+   */
+  signOut: (sessions?: readonly string[], returns = false) =>
+    sessions === undefined
+      ? '/sign-out'
+      : `/sign-out#sessions=${sessions.join()}${returns ? '&returns' : ''}`,
   messages: (channel?: string) => withId('/messages', channel),
   /** The direct channel with a person, made when there is none yet. */
   direct: (person: string) => `/messages?person=${encodeURIComponent(person)}`,

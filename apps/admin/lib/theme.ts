@@ -1,4 +1,6 @@
 /** Dark, light, or what the operating system prefers; kept in this browser. */
+import { browserItems, readItemScript } from './storage/items.ts'
+
 export const themes = ['system', 'light', 'dark'] as const
 export type Theme = (typeof themes)[number]
 
@@ -10,18 +12,14 @@ const darkQuery = '(prefers-color-scheme: dark)'
  * Runs in the head before the first paint, so that a dark page never flashes white. It is the same text on every page:
  * the daemon puts its hash into the content security policy.
  */
-export const themeScript = `try{var t=localStorage.getItem('${storageKey}')}catch(e){}if(t==='dark'||(t!=='light'&&matchMedia('${darkQuery}').matches))document.documentElement.classList.add('${darkClass}')`
+export const themeScript = `try{var t=${readItemScript(storageKey)}}catch(e){}if(t==='dark'||(t!=='light'&&matchMedia('${darkQuery}').matches))document.documentElement.classList.add('${darkClass}')`
 
 const listeners = new Set<() => void>()
 let unstored: Theme | null = null
 
 export function currentTheme(): Theme {
-  try {
-    const stored = localStorage.getItem(storageKey)
-    return stored === 'dark' || stored === 'light' ? stored : (unstored ?? 'system')
-  } catch {
-    return unstored ?? 'system'
-  }
+  const stored = browserItems.read(storageKey)
+  return stored === 'dark' || stored === 'light' ? stored : (unstored ?? 'system')
 }
 
 function paint(): void {
@@ -33,12 +31,7 @@ function paint(): void {
 
 export function setTheme(theme: Theme): void {
   unstored = theme
-  try {
-    if (theme === 'system') localStorage.removeItem(storageKey)
-    else localStorage.setItem(storageKey, theme)
-  } catch {
-    // A browser that keeps nothing still shows the chosen theme until the page is closed.
-  }
+  browserItems.write(storageKey, theme === 'system' ? null : theme)
   paint()
 }
 

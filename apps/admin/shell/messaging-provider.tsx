@@ -10,12 +10,14 @@ import { storeAnswers, storeOpenAlarms } from '../features/alarms/store/stored-a
 import { unstoredSources } from '../features/alarms/store/unstored-sources.ts'
 import { AlarmsContext } from '../features/alarms/store/use-alarms.ts'
 import { useApprovedKey } from '../features/devices/browser/use-browser-device.ts'
+import { announceUnsent } from '../features/identity/sign-out/announce-unsent.ts'
 import { SignOutQuestion } from '../features/identity/sign-out/sign-out-question.tsx'
 import { UrgentInbox } from '../features/messaging/urgent/urgent-inbox.ts'
 import { UrgentContext } from '../features/messaging/urgent/use-urgent.ts'
 import { api, liveQueries, queryClient, trpc } from '../lib/api.ts'
 import { setAlarmSession } from '../lib/auth/alarm-session.ts'
 import { onRecovery } from '../lib/connection/reachability.ts'
+import { browserItems } from '../lib/storage/items.ts'
 import { setUnthrottledTimer } from '../lib/unthrottled-timer.ts'
 import type { LiveState } from '../live/live-state.ts'
 import { Messaging } from '../live/messaging.ts'
@@ -106,19 +108,19 @@ function Connection({
     if (key === undefined || stored === null) return
     const { client, nodes, end } = createPageClient({ key, failover: () => failover.current, onAdmitted })
     const made = new Messaging(client, {
-      unsent: new Unsent(personId, sessionStorage, stored.outbox),
+      unsent: new Unsent(personId, stored.tabStore, stored.outbox),
       uploads,
       isCluster,
     })
     releaseEvicted()
-    const urgent = new UrgentInbox({ client, live: made, personId, storage: localStorage })
+    const urgent = new UrgentInbox({ client, live: made, personId, storage: browserItems })
     const alarms = new AlarmStore({
       client,
       list: listAlarms,
       unstoredSources: unstoredSources(key, setUnthrottledTimer),
     })
     const isConnected = () => client.state === 'live'
-    const ringer = new Ringer({ alarms, urgent, isConnected, personId, storage: localStorage })
+    const ringer = new Ringer({ alarms, urgent, isConnected, personId, storage: browserItems })
     const onStorage = () => urgent.onStorageChange()
     window.addEventListener('storage', onStorage)
     const onLinkUp = () => {
@@ -134,7 +136,8 @@ function Connection({
       ringer.start(),
       urgent.start(),
       alarms.start(),
-      storeAnswers({ person: personId, alarms }),
+      storeAnswers({ person: personId, alarms, tabStore: stored.tabStore }),
+      announceUnsent(made, alarms),
       storeOpenAlarms({ person: personId, client, alarms }),
       connectStore({ person: personId, client, messaging: made, ...stored }),
       client.on('state', ({ state }) => {

@@ -13,7 +13,7 @@ import { ProofDialog } from '../features/identity/sign-in/proof/proof-dialog.tsx
 import { liveQueries, queryClient, trpc } from '../lib/api.ts'
 import { alarmSession } from '../lib/auth/alarm-session.ts'
 import { browserKeyOptions } from '../lib/auth/call-proof.ts'
-import { onSessionEnd } from '../lib/auth/session-end.ts'
+import { onSessionEnd, signedOutReason } from '../lib/auth/session-end.ts'
 import { rememberNodes } from '../lib/connection/other-nodes.ts'
 import { pollingUntilConnected } from '../lib/connection/polling.ts'
 import { reachability, subscribeReachability, watchReachability } from '../lib/connection/reachability.ts'
@@ -77,6 +77,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
     () =>
       onSessionEnd((reason) => {
         setLeaving(true)
+        if (reason === signedOutReason) return
         openLogin(
           router,
           paths.login({

@@ -408,6 +408,22 @@ it('takes the options of outgoing TLS connections from trust/tls-client.ts', () 
   expect(found.map(({ path }) => path)).toEqual([])
 })
 
+it('keeps the use of browser storage in the module that a sign-out wipes', () => {
+  const storage =
+    /\b(localStorage|sessionStorage|indexedDB|cookieStore|document\.cookie|navigator\.storage\w*|caches\.open)\b|client\/browser-store/
+  const found = files.filter(
+    ({ path, text }) =>
+      /^apps\/admin\/(?!e2e\/|lib\/storage\/)/.test(path) && !isForTests(path) && storage.test(text),
+  )
+  // It caches only the files of the build.
+  expect(found.map(({ path }) => path)).toEqual(['apps/admin/service-worker/worker.ts'])
+})
+
+it('lets browsers cache only the files that are the same for everyone', () => {
+  const found = nodeFiles.filter(({ text }) => /cache-control['"](?![,:] 'no-store')/i.test(text))
+  expect(found.map(({ path }) => basename(path))).toEqual(['sdk-files.ts', 'static-ui.ts'])
+})
+
 it('keeps version literals in the feature table', () => {
   // 0.0.0 is a placeholder; tus and OpenAPI have versions of their own.
   const literal = /(?<!\b(tus|openapi).*)['"](?!0\.0\.0)\d+\.\d+\.\d+(-[\w.]+)?['"]/i

@@ -2,24 +2,13 @@
  * The ID of the session through which alarms last reached this browser. All tabs share it, and it survives a restart of the PC.
  * Signing out removes it, so a refused session that finds it has ended against the user's will.
  */
+import { browserItems } from '../storage/items.ts'
+
 const key = 'holdfast-alarm-session'
 
-export function alarmSession(): string | null {
-  try {
-    return localStorage.getItem(key)
-  } catch {
-    return null
-  }
-}
+export const alarmSession = (): string | null => browserItems.read(key)
 
-export function setAlarmSession(sessionId: string | null): void {
-  try {
-    if (sessionId === null) localStorage.removeItem(key)
-    else localStorage.setItem(key, sessionId)
-  } catch {
-    // Without storage, the sign-in page still says that the session has ended.
-  }
-}
+export const setAlarmSession = (sessionId: string | null): void => void browserItems.write(key, sessionId)
 
 /** Calls `listener` when another tab changes it. Returns the function that ends this. */
 export function onAlarmSession(listener: (sessionId: string | null) => void): () => void {

@@ -4,7 +4,13 @@ import type { SessionCutoffs } from '@holdfast/api/contract/session-expiry'
 type Listener = (reason: string, cutoffs?: SessionCutoffs) => void
 const listeners = new Set<Listener>()
 
+/** The reason for the user's own sign-out, which replaces the page itself. The refusals that follow it are not reported. */
+export const signedOutReason = 'signed-out'
+let isSignedOut = false
+
 export function reportSessionEnd(reason: string, cutoffs?: SessionCutoffs): void {
+  if (isSignedOut) return
+  isSignedOut = reason === signedOutReason
   for (const listener of listeners) listener(reason, cutoffs)
 }
 

@@ -2,6 +2,8 @@
  * Addresses of the cluster's other nodes. They are kept in this browser, because they are wanted when the node of this
  * page does not answer any more. A page that cannot fail over offers them as links, where the user signs in again.
  */
+import { browserItems, readJson } from '../storage/items.ts'
+
 interface OtherNode {
   name: string
   url: string
@@ -26,11 +28,7 @@ export function rememberNodes(others: readonly OtherNode[], sender: string | nul
     .slice(0, mostNodes)
   if (JSON.stringify(next) === JSON.stringify(otherNodes())) return
   nodes = next
-  try {
-    localStorage.setItem(storageKey, JSON.stringify(next))
-  } catch {
-    // A browser that keeps nothing still has them for this page.
-  }
+  browserItems.write(storageKey, JSON.stringify(next))
   for (const listener of listeners) listener()
 }
 
@@ -51,12 +49,8 @@ export function pageAt(node: OtherNode, place: { pathname: string; search: strin
 }
 
 function load(): readonly OtherNode[] {
-  try {
-    const value: unknown = JSON.parse(localStorage.getItem(storageKey) ?? '[]')
-    return Array.isArray(value) ? value.filter(isNode).slice(0, mostNodes) : none
-  } catch {
-    return none
-  }
+  const value = readJson<unknown>(browserItems, storageKey)
+  return Array.isArray(value) ? value.filter(isNode).slice(0, mostNodes) : none
 }
 
 function isNode(value: unknown): value is OtherNode {

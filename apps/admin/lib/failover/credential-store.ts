@@ -1,10 +1,10 @@
 /** The failover token with its non-extractable key. IndexedDB keeps them for a reload while the page's node is down. */
-import { withStore } from '@holdfast/api/client/browser-store'
+
 import { type DeviceKey, deviceKeyOf, generateKeyPair } from '@holdfast/api/client/device-key'
 import type { FailoverCredential } from '@holdfast/api/contract/failover'
 import { nodeNow } from '../clock.ts'
+import { transact } from '../storage/databases.ts'
 
-const place = { database: 'holdfast-failover', store: 'credential' }
 const row = 'current'
 
 type Stored = FailoverCredential & { pair: CryptoKeyPair }
@@ -18,7 +18,7 @@ async function usable({ pair, ...credential }: Stored): Promise<Credential> {
 
 export const credentialStore = {
   async load(): Promise<Credential | null> {
-    const stored: Stored | undefined = await withStore(place, 'readonly', (rows) => rows.get(row)).catch(
+    const stored: Stored | undefined = await transact('failover', 'readonly', (rows) => rows.get(row)).catch(
       () => undefined,
     )
     return stored === undefined ? null : usable(stored)
@@ -30,11 +30,11 @@ export const credentialStore = {
     const issued = await issue((await deviceKeyOf(pair)).thumbprint)
     if (issued === null) return null
     const stored: Stored = { ...issued, pair }
-    await withStore(place, 'readwrite', (rows) => rows.put(stored, row)).catch(() => {})
+    await transact('failover', 'readwrite', (rows) => rows.put(stored, row)).catch(() => {})
     return usable(stored)
   },
 
   async remove(): Promise<void> {
-    await withStore(place, 'readwrite', (rows) => rows.delete(row)).catch(() => {})
+    await transact('failover', 'readwrite', (rows) => rows.delete(row)).catch(() => {})
   },
 }

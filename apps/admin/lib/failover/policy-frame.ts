@@ -13,12 +13,7 @@ export async function allowNodes(urls: readonly string[]): Promise<void> {
   if (missing.length === 0) return
   // For a reload while the page's node is down.
   navigator.serviceWorker?.controller?.postMessage('refresh-pages')
-  const frame = Object.assign(document.createElement('iframe'), { src: framePath, hidden: true })
-  await new Promise((resolve) => {
-    frame.onload = resolve
-    setTimeout(resolve, loadTimeoutMs)
-    document.head.append(frame)
-  })
+  const frame = await openPolicyFrame()
   // Behind a load balancer, the frame may come from a node that does not know the newest member yet.
   const allowed = frame.contentDocument?.body?.textContent.split(' ') ?? []
   if (!missing.every((url) => allowed.includes(url))) {
@@ -26,4 +21,14 @@ export async function allowNodes(urls: readonly string[]): Promise<void> {
     throw new Error(`${framePath} does not allow ${missing.join(', ')}.`)
   }
   for (const url of missing) frames.set(new URL(url).host, frame.contentWindow as unknown as Realm)
+}
+
+export async function openPolicyFrame(): Promise<HTMLIFrameElement> {
+  const frame = Object.assign(document.createElement('iframe'), { src: framePath, hidden: true })
+  await new Promise((resolve) => {
+    frame.onload = resolve
+    setTimeout(resolve, loadTimeoutMs)
+    document.head.append(frame)
+  })
+  return frame
 }

@@ -6,15 +6,14 @@ export const useFailoverNode = (): string | null =>
   useSyncExternalStore(subscribeNode, failoverNode, () => null)
 
 /**
- * The `src` for a path of the node. An element cannot send the failover token, so after a failover the content is fetched
+ * The `src` for a video or audio file at the node. An element cannot send the failover token, so after a failover the content is fetched
  * into a `blob:` URL. Undefined while that runs.
- * @param isLoaded the element has its content, and keeps it
  */
-export function useNodeUrl(path: string, isLoaded = false): string | undefined {
+export function useNodeUrl(path: string): string | undefined {
   const node = useFailoverNode()
   const [copy, setCopy] = useState<{ path: string; url: string; failedAt: string | null } | null>(null)
   const hasCopy = copy?.path === path && (copy.failedAt === null || copy.failedAt === node)
-  const needsCopy = node !== null && path.startsWith('/') && !hasCopy && !isLoaded
+  const needsCopy = node !== null && path.startsWith('/') && !hasCopy
   useEffect(() => {
     if (!needsCopy) return
     const loading = new AbortController()

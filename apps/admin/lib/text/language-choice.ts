@@ -1,5 +1,7 @@
-/** This browser's copy of the account's language. The page needs it before any request, so it is kept in localStorage. */
+/** This browser's copy of the account's language. The page needs it before any request, so it is kept in Web Storage. */
+
 import type { AccountLanguages } from '@holdfast/api/contract/preferences'
+import { browserItems, readJson } from '../storage/items.ts'
 import { asLanguage, browserKey, choiceKey, type Language } from './languages.ts'
 
 export interface LanguageChoice {
@@ -12,24 +14,15 @@ export interface LanguageChoice {
 }
 
 export function storedChoice(): LanguageChoice | null {
-  try {
-    const choice: LanguageChoice | null = JSON.parse(localStorage.getItem(choiceKey) ?? 'null')
-    return choice && { ...choice, language: asLanguage(choice.language) }
-  } catch {
-    return null
-  }
+  const choice = readJson<LanguageChoice>(browserItems, choiceKey)
+  return choice && { ...choice, language: asLanguage(choice.language) }
 }
 
 /** Takes effect when the page is loaded again. @returns false if the browser refuses storage */
 export function storeChoice(choice: LanguageChoice | null): boolean {
-  try {
-    if (choice === null) localStorage.removeItem(choiceKey)
-    else localStorage.setItem(choiceKey, JSON.stringify(choice))
-    if (choice?.isUnsaved) localStorage.removeItem(browserKey)
-    return true
-  } catch {
-    return false
-  }
+  const isStored = browserItems.write(choiceKey, choice && JSON.stringify(choice))
+  if (isStored && choice?.isUnsaved) browserItems.write(browserKey, null)
+  return isStored
 }
 
 /** The choice for a session. That of another session is ignored, because it may be another user's. */

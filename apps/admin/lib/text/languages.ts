@@ -1,6 +1,8 @@
 /** The UI's languages, the choice between them, and the script that loads the chosen catalogue. */
+
 import type { LanguageCode } from '@holdfast/api/contract/preferences'
 import type { Messages } from '@lingui/core'
+import { readItemScript } from '../storage/items.ts'
 
 interface LanguageInfo {
   /** In the language itself, like `machineNote`, so that its speakers find it. */
@@ -63,7 +65,7 @@ export const signedOutPaths = /^\/(login|setup)\/?$/
  * `document.write` blocks the parser, so the catalogue is there before any module evaluates its messages.
  */
 export const languageScript = (index: CatalogueIndex): string =>
-  `(()=>{let stored,choice;try{stored=localStorage.getItem('${browserKey}');choice=JSON.parse(localStorage.getItem('${choiceKey}'))}catch{}
+  `(()=>{let stored,choice;try{stored=${readItemScript(browserKey)};choice=JSON.parse(${readItemScript(choiceKey)})}catch{}
 const index=${JSON.stringify(index)},path=location.pathname,
 first=(...tags)=>tags.map(tag=>String(tag).split('-')[0].toLowerCase()).find(code=>code==='en'||Object.hasOwn(index,code))??'en',
 browser=first(stored,...navigator.languages),preferred=choice?.session&&${signedOutPaths}.test(path)?browser:first(choice?.language,browser),parts=index[preferred]

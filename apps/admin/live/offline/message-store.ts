@@ -1,17 +1,14 @@
 /** The IndexedDB database of recent messages, drafts and unsent messages. Keys are `[person, kind, id]`. */
-import { inStore, openStore } from '@holdfast/api/client/browser-store'
+import { transact } from '../../lib/storage/databases.ts'
 import { mayStore } from './stored-session.ts'
 
 export type Kind = 'history' | 'send' | 'draft' | 'alarms' | 'answer'
 /** `off`: policy forbids storage, or nobody is signed in. `failed`: the browser's storage is full or unavailable. */
 export type StoreStatus = 'on' | 'off' | 'failed'
 
-/** Some browsers never answer while their storage is locked. */
-const openTimeoutMs = 3_000
 /** The store of a device that has just started may open late, with unsent messages in it. */
 export const readAgainMs = 2_000
 
-let connection: Promise<IDBDatabase> | null = null
 const failures = new Set<Kind | 'session'>()
 let isEnabled = false
 const listeners = new Set<() => void>()
@@ -42,27 +39,11 @@ export function noteWrite(kind: Kind | 'session', isStored: boolean): void {
 
 const rangeOf = (person: string, kind: Kind) => IDBKeyRange.bound([person, kind], [person, kind, []])
 
-/** Transactions run in the order of the calls. */
-async function transact<T>(
-  mode: IDBTransactionMode,
-  use: (rows: IDBObjectStore) => IDBRequest<T>,
-): Promise<T> {
-  connection ??= new Promise((resolve, reject) => {
-    setTimeout(() => reject(new Error('IndexedDB did not open.')), openTimeoutMs)
-    openStore({ database: 'holdfast-messages', store: 'rows' }).then(resolve, reject)
-  })
-  try {
-    return await inStore(await connection, mode, use)
-  } catch (error) {
-    // Clearing the site's data closes the connection.
-    connection = null
-    throw error
-  }
-}
-
 /** The rows of one kind in the order of their ids; null if the store cannot be read. */
 export function readRows<Row>(person: string, kind: Kind): Promise<Row[] | null> {
-  return transact<Row[]>('readonly', (rows) => rows.getAll(rangeOf(person, kind))).catch(() => null)
+  return transact<Row[]>('messages', 'readonly', (rows) => rows.getAll(rangeOf(person, kind))).catch(
+    () => null,
+  )
 }
 
 /**
@@ -76,7 +57,7 @@ export async function writeRows(
 ): Promise<boolean> {
   if (!mayStore(person)) return false
   const write = () =>
-    transact('readwrite', (rows) => {
+    transact('messages', 'readwrite', (rows) => {
       // A sign-out in another tab may have come while the database was opening.
       for (const [id, row] of mayStore(person) ? changes : []) {
         if (row === null) rows.delete([person, kind, id])
@@ -99,9 +80,5 @@ export async function writeRows(
 
 export async function removeHistory(person: string): Promise<void> {
   for (const kind of ['history', 'alarms'] as const)
-    await transact('readwrite', (rows) => rows.delete(rangeOf(person, kind))).catch(() => {})
-}
-
-export async function removeAllRows(): Promise<void> {
-  await transact('readwrite', (rows) => rows.clear()).catch(() => {})
+    await transact('messages', 'readwrite', (rows) => rows.delete(rangeOf(person, kind))).catch(() => {})
 }

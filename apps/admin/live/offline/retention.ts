@@ -1,18 +1,25 @@
 /**
  * When stored messages are kept and when they are deleted.
  *
- * | Event | History, open alarms and alarm templates | Drafts, unsent messages and answers |
- * |---|---|---|
- * | sign-out, revocation, another person's sign-in | deleted | deleted |
- * | the session expires, also by a restore or a shorter lifetime | deleted | kept for the same person's next sign-in |
- * | policy forbids storage | deleted | moved into the tab |
+ * | Event | History, open alarms and alarm templates | Stored drafts, unsent messages and answers | The tab's own copies of those |
+ * |---|---|---|---|
+ * | sign-out, another person's sign-in | deleted | deleted | deleted |
+ * | revocation, suspension, a role that does not chat | deleted | deleted | kept for the same person |
+ * | the session expires, also by a restore or a shorter lifetime | deleted | kept for the same person | kept for the same person |
+ * | policy forbids storage | deleted | moved into the tab | kept |
  */
+
 import type { Caller } from '@holdfast/api/contract/calls'
+import { allowed } from '@holdfast/api/contract/policy'
 import type { SessionCutoffs } from '@holdfast/api/contract/session-expiry'
 import { clockOffsetMs } from '../../lib/clock.ts'
-import { noteWrite, removeAllRows, removeHistory, setStoreEnabled } from './message-store.ts'
+import { deleteDatabase } from '../../lib/storage/databases.ts'
+import { browserItems } from '../../lib/storage/items.ts'
+import { wipePictures } from '../../lib/storage/picture-cache.ts'
+import { setStorageOwner, storageOwner, wipeStorage } from '../../lib/storage/wipe.ts'
+import { noteWrite, removeHistory, setStoreEnabled } from './message-store.ts'
 import { type OutboxContents, readOutbox } from './stored-outbox.ts'
-import { mayStore, type StoredSession, sessionKey, storedSession, writeItem } from './stored-session.ts'
+import { mayStore, type StoredSession, sessionKey, storedSession } from './stored-session.ts'
 
 /** `signedInAt` is absent in the response of a node before version 0.4.0. */
 type Me = Caller & { storeUntil?: number | null; signedInAt?: number | null }
@@ -20,13 +27,23 @@ type Me = Caller & { storeUntil?: number | null; signedInAt?: number | null }
 /** The outbox as it was when policy forbade storage, until the tab has taken it over. */
 let evicted: { person: string; contents: Promise<OutboxContents> } | null = null
 
-const save = (session: StoredSession) => writeItem(sessionKey, JSON.stringify(session))
+const save = (session: StoredSession) => browserItems.write(sessionKey, JSON.stringify(session))
 
-export function removeStoredMessages(): Promise<void> {
-  writeItem(sessionKey, null)
+function stopStoring(): void {
+  browserItems.write(sessionKey, null)
   evicted = null
   setStoreEnabled(false)
-  return removeAllRows()
+}
+
+export function removeStoredMessages(): void {
+  if (storedSession() === null) return
+  stopStoring()
+  for (const name of ['messages', 'uploads'] as const) void deleteDatabase(name)
+}
+
+export function removeEverything(): Promise<void> {
+  stopStoring()
+  return wipeStorage()
 }
 
 function expire(stored: StoredSession): void {
@@ -36,7 +53,9 @@ function expire(stored: StoredSession): void {
 }
 
 export function onSignIn(person: string): void {
-  if ((storedSession() ?? evicted)?.person !== person) void removeStoredMessages()
+  // Version 0.4.0 recorded no owner.
+  if ((storageOwner() ?? storedSession()?.person ?? person) !== person) void removeEverything()
+  setStorageOwner(person)
 }
 
 /** The node has confirmed the session. */
@@ -44,11 +63,11 @@ export function onSessionConfirmed(me: Me): void {
   const { personId: person, storeUntil = null, signedInAt = null } = me
   onSignIn(person)
   const stored = storedSession()
-  if (me.deviceMissing) void removeStoredMessages()
+  if (me.deviceMissing || !allowed('frame.sync', me.accountRole ?? me.role)) removeStoredMessages()
   else if (storeUntil === null) {
     if (stored === null) return
     const contents = readOutbox(person)
-    void removeStoredMessages()
+    removeStoredMessages()
     evicted = { person, contents }
   } else if (me.mustChange || me.factorDue?.isOver) {
     if (stored !== null) expire(stored)
@@ -68,11 +87,12 @@ function hasExpired({ until, times }: StoredSession, cutoffs: SessionCutoffs | u
 
 /** A session that has not provably expired counts as revoked. */
 export function onSessionRefused(_reason: string, cutoffs?: SessionCutoffs): void {
+  wipePictures()
   const stored = storedSession()
   if (stored === null || stored.me === null) return
   // A session opened at an edge node during an outage ends by design when the link is restored.
   if (hasExpired(stored, cutoffs) || stored.me.accountRole !== undefined) expire(stored)
-  else void removeStoredMessages()
+  else removeStoredMessages()
 }
 
 /** Deletes the history if the session's lifetime has passed. @returns whether it has just done so */

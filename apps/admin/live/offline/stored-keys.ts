@@ -1,13 +1,15 @@
+import { type Items, readJson } from '../../lib/storage/items.ts'
+
 /** More than a page tracks in 20 channels. The oldest key is dropped first. */
 const keysMax = 2000
 
-/** A set of strings in `localStorage`, so that it survives a reload and is shared by the browser's tabs. */
+/** A set of strings in Web Storage, so that it survives a reload and is shared by the browser's tabs. */
 export class StoredKeys {
-  readonly #storage: Pick<Storage, 'getItem' | 'setItem'>
+  readonly #storage: Items
   readonly #name: string
   #keys = new Set<string>()
 
-  constructor(storage: Pick<Storage, 'getItem' | 'setItem'>, name: string) {
+  constructor(storage: Items, name: string) {
     this.#storage = storage
     this.#name = name
     this.reload()
@@ -20,20 +22,12 @@ export class StoredKeys {
   add(keys: readonly string[]): void {
     this.reload()
     this.#keys = new Set([...this.#keys, ...keys].slice(-keysMax))
-    try {
-      this.#storage.setItem(this.#name, JSON.stringify([...this.#keys]))
-    } catch {
-      // Without storage the keys last until the page is closed.
-    }
+    this.#storage.write(this.#name, JSON.stringify([...this.#keys]))
   }
 
   /** Takes in the keys that other tabs have added. */
   reload(): void {
-    try {
-      const stored: string[] = JSON.parse(this.#storage.getItem(this.#name) ?? '[]')
-      this.#keys = new Set([...this.#keys, ...stored].slice(-keysMax))
-    } catch {
-      // A damaged value is replaced by the next write.
-    }
+    const stored = readJson<string[]>(this.#storage, this.#name)
+    if (Array.isArray(stored)) this.#keys = new Set([...this.#keys, ...stored].slice(-keysMax))
   }
 }

@@ -1,12 +1,12 @@
 /**
- * The record in localStorage that says whose messages this browser stores, and until when. It is synchronous and shared
+ * The record in Web Storage that says whose messages this browser stores, and until when. It is synchronous and shared
  * by all tabs, so every write to the message store can check it first.
  */
+
 import type { Caller } from '@holdfast/api/contract/calls'
+import { browserItems, readItemScript, readJson } from '../../lib/storage/items.ts'
 
 export const sessionKey = 'holdfast-stored-session'
-/** Holds the id of a session that was signed out of while the node has not confirmed it. */
-export const signOutKey = 'holdfast-signed-out'
 
 export interface StoredSession {
   person: string
@@ -18,32 +18,9 @@ export interface StoredSession {
   times?: { createdAt: number; usedAt: number }
 }
 
-export function readItem(key: string): string | null {
-  try {
-    return localStorage.getItem(key)
-  } catch {
-    return null
-  }
-}
-
-/** Null removes the item. @returns false if the browser's storage is full or blocked */
-export function writeItem(key: string, value: string | null): boolean {
-  try {
-    if (value === null) localStorage.removeItem(key)
-    else localStorage.setItem(key, value)
-    return true
-  } catch {
-    return false
-  }
-}
-
 export function storedSession(): StoredSession | null {
-  try {
-    const stored: StoredSession | null = JSON.parse(readItem(sessionKey) ?? 'null')
-    return typeof stored?.person === 'string' && typeof stored.until === 'number' ? stored : null
-  } catch {
-    return null
-  }
+  const stored = readJson<StoredSession>(browserItems, sessionKey)
+  return typeof stored?.person === 'string' && typeof stored.until === 'number' ? stored : null
 }
 
 /** Whether the messages of `person` may be read and written now. */
@@ -53,4 +30,4 @@ export function mayStore(person: string): boolean {
 }
 
 /** An inline script that takes a member from the start page to the chat, before the console's code loads. */
-export const startPageScript = `try{if(location.pathname==='/'&&JSON.parse(localStorage.getItem('${sessionKey}')).me.role==='member')location.replace('/messages')}catch(e){}`
+export const startPageScript = `try{if(location.pathname==='/'&&JSON.parse(${readItemScript(sessionKey)}).me.role==='member')location.replace('/messages')}catch(e){}`

@@ -1,7 +1,9 @@
 'use client'
-/** Connects the message store to the tab's messaging connection. */
 import type { Client } from '@holdfast/api/client'
 import { useEffect, useState, useSyncExternalStore } from 'react'
+/** Connects the message store to the tab's messaging connection. */
+import type { Items } from '../../lib/storage/items.ts'
+import { openTabStore } from '../../lib/storage/tab-store.ts'
 import type { Messaging } from '../messaging.ts'
 import { readAgainMs, type StoreStatus, storeStatus, subscribeStoreStatus } from './message-store.ts'
 import { loadOutbox } from './retention.ts'
@@ -17,6 +19,7 @@ export const useStoreStatus = (): StoreStatus =>
 interface Stored {
   outbox: StoredOutbox
   history: History | null
+  tabStore: Items
 }
 
 /** The store's contents, read afresh for each connection, which `deviceKey` identifies; null while it is being read. */
@@ -24,10 +27,16 @@ export function useStored(person: string, deviceKey: unknown): Stored | null {
   const [loaded, setLoaded] = useState<{ person: string; deviceKey: unknown; stored: Stored }>()
   useEffect(() => {
     let isWanted = true
-    void Promise.all([loadOutbox(person), readHistory(person)]).then(([contents, history]) => {
-      if (isWanted)
-        setLoaded({ person, deviceKey, stored: { outbox: new StoredOutbox(person, contents), history } })
-    })
+    void Promise.all([loadOutbox(person), readHistory(person), openTabStore(person)]).then(
+      ([contents, history, tabStore]) => {
+        if (isWanted)
+          setLoaded({
+            person,
+            deviceKey,
+            stored: { outbox: new StoredOutbox(person, contents), history, tabStore },
+          })
+      },
+    )
     return () => {
       isWanted = false
     }

@@ -1,7 +1,7 @@
 import type { Entry } from '@holdfast/api/contract/frames'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { begin, discard, fail, type PendingSend, type Sends, settle } from './sends.ts'
-import { forgetUnsent, Unsent } from './unsent.ts'
+import { Unsent } from './unsent.ts'
 
 const channel = 'ch_00000000000000000001'
 const send: PendingSend = { id: 'x', body: 'hi', priority: 'normal', reply: null, at: 1, failure: null }
@@ -17,17 +17,12 @@ test('a message is kept until its entry arrives, and a failed one until it is di
   expect(discard(failed, channel, 'x').size).toBe(0)
 })
 
-/** What of the browser's storage is used here. */
-function memory(): Storage {
-  const items = new Map<string, string>()
+function memory() {
+  const items = new Map<string, string | null>()
   return {
-    getItem: (key: string) => items.get(key) ?? null,
-    setItem: (key: string, value: string) => void items.set(key, value),
-    removeItem: (key: string) => void items.delete(key),
-    get length() {
-      return items.size
-    },
-  } as Storage
+    read: (key: string) => items.get(key) ?? null,
+    write: (key: string, value: string | null) => Boolean(items.set(key, value)),
+  }
 }
 
 test('drafts and messages on their way outlive the page, and are nobody else’s', () => {
@@ -43,17 +38,6 @@ test('drafts and messages on their way outlive the page, and are nobody else’s
   expect(after.draft(channel)).toEqual(draft)
   expect(after.sends).toEqual(waiting)
   expect(new Unsent('ben', storage).draft(channel)).toEqual({ text: '' })
-  expect(storage).toHaveLength(0)
+  expect(storage.read('holdfast-unsent')).toBeNull()
   expect(new Unsent('ana', storage).sends.size).toBe(0)
-})
-
-test('after a sign-out nothing is written again, not even by a connection that ends', () => {
-  const storage = memory()
-  vi.stubGlobal('sessionStorage', storage)
-  const kept = new Unsent('ana', storage)
-  kept.setDraft(channel, { text: 'half a sentence' })
-  forgetUnsent()
-  kept.setSends(waiting)
-  expect(storage).toHaveLength(0)
-  vi.unstubAllGlobals()
 })

@@ -72,10 +72,12 @@ export const discard = (sends: Sends, channel: string, id: string): Sends =>
   change(sends, channel, (pending) => pending.filter((send) => send.id !== id))
 
 /** The messages that only this browser has. One that an edge node has queued is safe. */
-export const countUnsent = (sends: Sends): number =>
-  [...sends.values()].flat().filter(({ isKept, failure }) => isKept !== true || failure !== null).length
+export const unsentIds = (sends: Sends): string[] =>
+  [...sends.values()]
+    .flat()
+    .flatMap(({ id, isKept, failure }) => (isKept !== true || failure !== null ? [id] : []))
 
-export const hasUnsent = (sends: Sends): boolean => countUnsent(sends) > 0
+export const hasUnsent = (sends: Sends): boolean => unsentIds(sends).length > 0
 
 /** Adds messages of other tabs, or replaces those with the same id. Each channel stays in the order of writing. */
 export function merge(sends: Sends, added: readonly { channel: string; send: PendingSend }[]): Sends {

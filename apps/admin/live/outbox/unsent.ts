@@ -1,16 +1,14 @@
 /**
- * Drafts, and messages that the node has not acknowledged. They are kept in the tab's sessionStorage, so that they survive
- * a reload or an ended session, and in the stored outbox if policy allows it, so that they survive closing the tab.
- * Signing out removes them, and so does another person's sign-in.
+ * Drafts, and messages that the node has not acknowledged. They are kept in the tab store, so that they survive a reload or an
+ * ended session, and in the stored outbox if policy allows it, so that they survive closing the tab.
  */
 
+import { type Items, readJson } from '../../lib/storage/items.ts'
 import type { StoredOutbox } from '../offline/stored-outbox.ts'
 import { isEmptyDraft, type SavedDraft, type Urgency } from './draft.ts'
 import { merge, type PendingSend, type Sends } from './sends.ts'
 
 const storageKey = 'holdfast-unsent'
-/** Holds the unsent answers to alarms (alarms/store/stored-alarms.ts). */
-export const tabAnswersKey = 'holdfast-unsent-answers'
 
 interface Kept {
   person: string
@@ -23,21 +21,17 @@ interface Kept {
 
 type Outbox = Pick<StoredOutbox, 'initial' | 'setDraft' | 'setSends'>
 
-/** Counts how often somebody signed out here. */
-let signIn = 0
-
 export class Unsent {
-  readonly #signIn = signIn
-  readonly #storage: Storage
+  readonly #storage: Items
   readonly #kept: Kept
   readonly #outbox: Outbox | undefined
 
-  constructor(person: string, storage: Storage, outbox?: Outbox) {
+  constructor(person: string, storage: Items, outbox?: Outbox) {
     this.#outbox = outbox
     this.#storage = storage
-    const kept = read(storage)
+    const kept = readJson<Kept>(storage, storageKey)
     this.#kept = kept?.person === person ? kept : { person, drafts: {}, sends: {} }
-    if (kept !== null && kept.person !== person) storage.removeItem(storageKey)
+    if (kept !== null && kept.person !== person) storage.write(storageKey, null)
     if (outbox === undefined) return
     for (const { key, ...draft } of outbox.initial.drafts)
       if (isEmptyDraft(this.draft(key))) this.#keep(key, draft)
@@ -76,27 +70,6 @@ export class Unsent {
   }
 
   #write(): void {
-    // A connection that ends with the session has a last word about what was on its way.
-    if (this.#signIn !== signIn) return
-    try {
-      this.#storage.setItem(storageKey, JSON.stringify(this.#kept))
-    } catch {
-      // A browser that keeps nothing, or no more, still has it until the page is closed.
-    }
-  }
-}
-
-/** For somebody who signs out. */
-export function forgetUnsent(): void {
-  signIn += 1
-  sessionStorage.removeItem(storageKey)
-  sessionStorage.removeItem(tabAnswersKey)
-}
-
-function read(storage: Storage): Kept | null {
-  try {
-    return JSON.parse(storage.getItem(storageKey) ?? 'null')
-  } catch {
-    return null
+    this.#storage.write(storageKey, JSON.stringify(this.#kept))
   }
 }

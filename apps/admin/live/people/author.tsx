@@ -1,7 +1,7 @@
 'use client'
-import { useState } from 'react'
-import { useNodeUrl } from '../../lib/failover/use-node-url.ts'
+import { useRef, useState } from 'react'
 import { once } from '../../lib/once.ts'
+import { usePicture } from '../../lib/storage/use-picture.ts'
 import css from './author.module.css'
 import { pictureUrl, useProfile } from './people.ts'
 
@@ -46,14 +46,15 @@ interface DiscProps {
 /** An image, or initials in a colour that stays the same for the same person. Decoration: the name stands beside it. */
 export function Disc({ author, url, small = false, large = false }: DiscProps & { url: string | null }) {
   const [failedUrl, setFailedUrl] = useState<string | null>(null)
-  const src = useNodeUrl(url ?? '')
+  const disc = useRef<HTMLSpanElement>(null)
+  const src = usePicture(url ?? '', disc)
   const size = small ? css.discSmall : large ? css.discLarge : ''
   return (
-    <span aria-hidden="true" className={`${css.disc} ${css[`hue${hue(author.id)}`]} ${size}`}>
+    <span ref={disc} aria-hidden="true" className={`${css.disc} ${css[`hue${hue(author.id)}`]} ${size}`}>
       {!src || src === failedUrl ? (
         initials(author.displayName)
       ) : (
-        <img src={src} alt="" loading="lazy" onError={() => setFailedUrl(src)} />
+        <img src={src} alt="" onError={() => setFailedUrl(src)} />
       )}
     </span>
   )

@@ -3,16 +3,9 @@ import { useEffect, useRef } from 'react'
 import { phoneQuery } from '../../components/hooks/use-media.ts'
 import { changeQuery } from '../../lib/navigation/page-query.ts'
 import { paths } from '../../lib/paths.ts'
+import { browserItems } from '../../lib/storage/items.ts'
 import { useLive } from '../../live/use-messaging.tsx'
 import { useSession } from '../../session/use-session.ts'
-
-function read(key: string): string {
-  try {
-    return localStorage.getItem(key) ?? ''
-  } catch {
-    return ''
-  }
-}
 
 /** On a wide screen, the chat opens with the user's last or only channel, unless the address asks for something else. */
 export function useLastChannel(openChannel: string | undefined): void {
@@ -23,14 +16,10 @@ export function useLastChannel(openChannel: string | undefined): void {
     if (channels === null || isDecided.current) return
     isDecided.current = true
     if (window.location.search !== '' || matchMedia(phoneQuery).matches) return
-    const [id = ''] = channels.size === 1 ? channels.keys() : [read(key)]
+    const [id = ''] = channels.size === 1 ? channels.keys() : [browserItems.read(key) ?? '']
     if (channels.has(id)) changeQuery(paths.messages(id), { replace: true })
   }, [channels, key])
   useEffect(() => {
-    try {
-      if (openChannel !== undefined) localStorage.setItem(key, openChannel)
-    } catch {
-      // With full or blocked storage, the chat opens without a channel.
-    }
+    if (openChannel !== undefined) browserItems.write(key, openChannel)
   }, [key, openChannel])
 }

@@ -11,8 +11,8 @@ function tab(stored = new Map<string, string>()) {
   const ringer = new Ringer({
     ...{ alarms: parts.store, urgent, personId: 'p', isConnected: () => link.isConnected },
     storage: {
-      getItem: (name) => stored.get(name) ?? null,
-      setItem: (name, value) => stored.set(name, value),
+      read: (name) => stored.get(name) ?? null,
+      write: (name, value) => Boolean(stored.set(name, value ?? '')),
     },
   })
   onTestFinished(ringer.start())

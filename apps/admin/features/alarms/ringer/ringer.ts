@@ -5,6 +5,7 @@
  * 2. The node sends the repeats of an alarm. The tab repeats the rest, and everything while it has no connection.
  * 3. Silence stops the sound of the whole list. An alarm that the user can acknowledge rings again after 1 minute.
  */
+import type { Items } from '../../../lib/storage/items.ts'
 import { StoredKeys } from '../../../live/offline/stored-keys.ts'
 import type { UrgentInbox } from '../../messaging/urgent/urgent-inbox.ts'
 import type { AlarmStore } from '../store/alarm-store.ts'
@@ -37,7 +38,7 @@ interface RingerOptions {
   urgent: Pick<UrgentInbox, 'state' | 'subscribe'>
   isConnected(): boolean
   personId: string
-  storage: Pick<Storage, 'getItem' | 'setItem'>
+  storage: Items
 }
 
 export const returnsAfterSilence = ({ repeatedBy }: RingItem): boolean => repeatedBy.length > 0

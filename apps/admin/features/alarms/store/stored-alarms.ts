@@ -1,14 +1,16 @@
 /** Keeps open alarms and unsent answers in the browser under the rules of offline/retention.ts, and shares the user's actions between tabs. */
+
 import type { Client } from '@holdfast/api/client'
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
+import { type Items, readJson } from '../../../lib/storage/items.ts'
 import { readAgainMs, readRows, writeRows } from '../../../live/offline/message-store.ts'
 import { mayStore } from '../../../live/offline/stored-session.ts'
-import { tabAnswersKey } from '../../../live/outbox/unsent.ts'
 import { isOpen } from './alarm.ts'
 import type { AlarmStore, AlarmsState, TabAction } from './alarm-store.ts'
 import type { UnsentAnswer } from './answer-outbox.ts'
 import type { Unstored } from './unstored-alarms.ts'
 
+const tabAnswersKey = 'holdfast-unsent-answers'
 const storedAlarmsMax = 500
 const storedCharactersMax = 1_000_000
 /** Changes within this time are written together. */
@@ -83,46 +85,33 @@ export function storeOpenAlarms({ person, client, alarms }: Parts): () => void {
   }
 }
 
-/** The tab's copy survives a reload even if policy forbids storage. */
-function readTabAnswers(person: string): UnsentAnswer[] {
-  try {
-    return JSON.parse(sessionStorage.getItem(tabAnswersKey) ?? '{}')[person] ?? []
-  } catch {
-    return []
-  }
-}
-
-function writeTabAnswers(person: string, answers: readonly UnsentAnswer[]): void {
-  try {
-    if (answers.length === 0) sessionStorage.removeItem(tabAnswersKey)
-    else sessionStorage.setItem(tabAnswersKey, JSON.stringify({ [person]: answers }))
-  } catch {
-    // The answers remain in memory and in the message store.
-  }
-}
-
-/** Returns the function that ends this. */
-export function storeAnswers({ person, alarms }: Omit<Parts, 'client'>): () => void {
+/**
+ * @param tabStore its copy survives a reload even if policy forbids storage
+ * @returns the function that ends this
+ */
+export function storeAnswers({
+  person,
+  alarms,
+  tabStore,
+}: Omit<Parts, 'client'> & { tabStore: Items }): () => void {
+  const readTabAnswers = () =>
+    readJson<Record<string, UnsentAnswer[]>>(tabStore, tabAnswersKey)?.[person] ?? []
+  const writeTabAnswers = (answers: readonly UnsentAnswer[]) =>
+    tabStore.write(tabAnswersKey, JSON.stringify({ [person]: answers }))
   const tabs = new BroadcastChannel(`holdfast-alarms ${person}`)
   tabs.onmessage = ({ data }: MessageEvent<TabAction>) => alarms.apply(data)
   alarms.tellOtherTabs = (action) => tabs.postMessage(action)
   alarms.answers.storage = {
     add(answer) {
-      writeTabAnswers(person, [...readTabAnswers(person), answer])
+      writeTabAnswers([...readTabAnswers(), answer])
       void writeRows(person, 'answer', [[answer.id, answer]])
       alarms.tellOtherTabs?.({ kind: 'answer', answer })
     },
     remove(id) {
-      writeTabAnswers(
-        person,
-        readTabAnswers(person).filter((answer) => answer.id !== id),
-      )
+      writeTabAnswers(readTabAnswers().filter((answer) => answer.id !== id))
       void writeRows(person, 'answer', [[id, null]])
     },
   }
-  const own = readTabAnswers(person)
-  // Removes the answers of the tab's previous user.
-  writeTabAnswers(person, own)
   let retry: ReturnType<typeof setTimeout> | undefined
   const adopt = async (known: readonly UnsentAnswer[]) => {
     const stored = await readRows<UnsentAnswer>(person, 'answer')
@@ -131,7 +120,7 @@ export function storeAnswers({ person, alarms }: Omit<Parts, 'client'>): () => v
     for (const answer of latestFirst) alarms.answers.adopt(answer)
     if (stored === null) retry = setTimeout(adopt, readAgainMs, [])
   }
-  void adopt(own)
+  void adopt(readTabAnswers())
   return () => {
     clearTimeout(retry)
     alarms.answers.storage = undefined

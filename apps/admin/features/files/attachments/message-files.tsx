@@ -98,7 +98,6 @@ function CarriedFile(props: FileProps) {
       <SentPicture
         src={paths.file(file.preview ?? file.id)}
         alt={file.name}
-        isLazy
         placeholder={<span className={css.placeholder} data-name={file.name} />}
         onRefused={() => setRefusedAt(node)}
       />

@@ -1,14 +1,12 @@
 'use client'
-import { type CSSProperties, type ReactNode, useState } from 'react'
-import { useNodeUrl } from '../../../lib/failover/use-node-url.ts'
+import { type CSSProperties, type ReactNode, useRef, useState } from 'react'
 import { picturePixelsMax } from '../../../lib/pictures/pictures.ts'
+import { usePicture } from '../../../lib/storage/use-picture.ts'
 import css from './files.module.css'
 
 interface SentPictureProps {
   src: string
   alt: string
-  /** Loaded when it comes near the screen. */
-  isLazy?: boolean
   style?: CSSProperties
   /** Shown until the picture is. */
   placeholder?: ReactNode
@@ -17,18 +15,19 @@ interface SentPictureProps {
 }
 
 /** A picture that somebody sent. It is drawn only when its size is one that a browser can hold. */
-export function SentPicture({ src, alt, isLazy = false, style, placeholder, onRefused }: SentPictureProps) {
+export function SentPicture({ src, alt, style, placeholder, onRefused }: SentPictureProps) {
   const [isChecked, setIsChecked] = useState(false)
-  const url = useNodeUrl(src, isChecked)
+  const image = useRef<HTMLImageElement>(null)
+  const url = usePicture(src, image)
   return (
     <>
       {!isChecked && placeholder}
       <img
+        ref={image}
         src={url}
         alt={alt}
         style={style}
         className={isChecked ? undefined : css.unchecked}
-        loading={isLazy ? 'lazy' : 'eager'}
         decoding="async"
         onLoad={({ currentTarget: { naturalWidth, naturalHeight } }) => {
           if (naturalWidth * naturalHeight > picturePixelsMax) onRefused()

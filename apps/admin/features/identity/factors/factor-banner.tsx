@@ -9,6 +9,7 @@ import { Notice, NoticeButton, NoticeLink } from '../../../components/notice/not
 import { trpc } from '../../../lib/api.ts'
 import { formatDate } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
+import { browserItems } from '../../../lib/storage/items.ts'
 import { useSession } from '../../../session/use-session.ts'
 
 /** Asks people who look after others for a second factor, and everybody of whom the rules want one. */
@@ -36,13 +37,13 @@ const AddLink = () => (
 function Suggestion() {
   const { personId } = useSession()
   const key = `holdfast-no-factor-${personId}`
-  const [isRefused, setIsRefused] = useState(() => localStorage.getItem(key) !== null)
+  const [isRefused, setIsRefused] = useState(() => browserItems.read(key) !== null)
   const mine = useQuery(
     trpc.factors.mine.queryOptions(undefined, { enabled: !isRefused, staleTime: Number.POSITIVE_INFINITY }),
   )
   if (isRefused || mine.data === undefined || mine.data.factors.length > 0) return null
   const refuse = () => {
-    localStorage.setItem(key, 'yes')
+    browserItems.write(key, 'yes')
     setIsRefused(true)
   }
   return (

@@ -1,43 +1,26 @@
 'use client'
 
-import { useRouter } from 'next/navigation'
 import { useContext } from 'react'
 import { confirmLeave } from '../../../components/dialogs/unsaved-changes.ts'
-import { useToasts } from '../../../components/notice/toasts.tsx'
-import { queryClient } from '../../../lib/api.ts'
-import { failureOf } from '../../../lib/errors.ts'
-import { paths } from '../../../lib/paths.ts'
-import { signOut } from '../../../live/offline/offline-session.ts'
-import { countUnsent } from '../../../live/outbox/sends.ts'
+import { countUnsentInTabs } from '../../../live/outbox/unsent-locks.ts'
+import { signOut } from '../../../live/sign-out/sign-out.ts'
 import { MessagingContext } from '../../../live/use-messaging.tsx'
-import { openLogin } from '../../../session/use-failover.ts'
 import { useSession } from '../../../session/use-session.ts'
-import { AlarmsContext } from '../../alarms/store/use-alarms.ts'
 import { confirmSignOut } from './sign-out-question.tsx'
 
-/** Signs out, after a confirmation if that discards input or unsent messages. */
+/** Signs out, after a confirmation if that discards input or unsent messages of any tab. */
 export function useSignOut(): () => void {
-  const router = useRouter()
-  const toasts = useToasts()
   const { sessionId } = useSession()
   const messaging = useContext(MessagingContext)
-  const alarms = useContext(AlarmsContext)
-  const run = async () => {
-    try {
-      // Nothing more is sent, even if the node returns during the sign-out.
-      messaging?.stop()
-      await signOut(sessionId)
-      queryClient.clear()
-      openLogin(router, paths.login())
-    } catch (error) {
-      toasts.failure(failureOf(error))
-    }
+  const run = () => {
+    // Nothing more is sent, even if the node returns during the sign-out.
+    messaging?.stop()
+    return signOut(sessionId)
   }
   return () =>
-    confirmLeave(() => {
-      const unsent =
-        messaging === null ? 0 : countUnsent(messaging.state.sends) + (alarms?.answers.unsent.size ?? 0)
+    confirmLeave(async () => {
+      const unsent = await countUnsentInTabs([])
       if (unsent > 0) confirmSignOut({ unsent, run })
-      else void run()
+      else await run()
     })
 }

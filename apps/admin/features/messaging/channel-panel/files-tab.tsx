@@ -94,7 +94,6 @@ function FileLink({
           <SentPicture
             src={paths.file(file.preview ?? file.id)}
             alt=""
-            isLazy
             onRefused={() => setIsRefused(true)}
           />
         ) : (

@@ -162,6 +162,8 @@ export function Composer(props: ComposerProps) {
             // biome-ignore lint/a11y/noAutofocus: asked for by who opened the channel with the keyboard
             autoFocus={props.autoFocus}
             dir={text === '' ? undefined : 'auto'}
+            // Otherwise the browser saves the text on disk, to restore it with the tab.
+            autoComplete="off"
             rows={1}
             value={text}
             aria-label={props.label}

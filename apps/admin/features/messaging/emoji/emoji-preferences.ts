@@ -1,5 +1,7 @@
-/** Recently used emoji and the skin tone, kept per user in this browser. */
+/** Recently used emoji and the skin tone, kept in this browser until the user signs out. */
+
 import type { SkinTone } from 'frimousse'
+import { browserItems } from '../../../lib/storage/items.ts'
 
 export const skinTones = ['none', 'light', 'medium-light', 'medium', 'medium-dark', 'dark'] as const
 const maxRecent = 16
@@ -14,7 +16,7 @@ const keyOf = (personId: string) => `holdfast-emoji:${personId}`
 
 export function emojiPreferences(personId: string): EmojiPreferences {
   try {
-    const { recent, skinTone } = JSON.parse(localStorage.getItem(keyOf(personId)) ?? '') as EmojiPreferences
+    const { recent, skinTone } = JSON.parse(browserItems.read(keyOf(personId)) ?? '') as EmojiPreferences
     return { recent: recent.map(String), skinTone: skinTones.includes(skinTone) ? skinTone : 'none' }
   } catch {
     return { recent: [], skinTone: 'none' }
@@ -22,11 +24,7 @@ export function emojiPreferences(personId: string): EmojiPreferences {
 }
 
 export function saveEmojiPreferences(personId: string, change: Partial<EmojiPreferences>): void {
-  try {
-    localStorage.setItem(keyOf(personId), JSON.stringify({ ...emojiPreferences(personId), ...change }))
-  } catch {
-    // The picker works without its preferences when the storage is full or blocked.
-  }
+  browserItems.write(keyOf(personId), JSON.stringify({ ...emojiPreferences(personId), ...change }))
 }
 
 export function noteEmojiUse(personId: string, emoji: string): void {

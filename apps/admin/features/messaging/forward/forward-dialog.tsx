@@ -59,7 +59,13 @@ export function ForwardDialog({ message, onClose }: { message: Forwardable; onCl
       <RecipientField chosen={recipient} onChoose={setRecipient} />
       <label className={css.field}>
         {t`Comment (optional)`}
-        <textarea dir="auto" rows={2} value={comment} onChange={({ target }) => setComment(target.value)} />
+        <textarea
+          autoComplete="off"
+          dir="auto"
+          rows={2}
+          value={comment}
+          onChange={({ target }) => setComment(target.value)}
+        />
       </label>
       <ForwardedQuote quote={quote}>
         <div className={css.preview} dir="auto">

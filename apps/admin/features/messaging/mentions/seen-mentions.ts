@@ -1,14 +1,15 @@
 /** Mentions that this browser has shown. The read receipt cannot cover them while older messages of the channel are unread. */
+
 import { unreadMentions } from '@holdfast/api/client/unread-mentions'
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import { useSyncExternalStore } from 'react'
 import { once } from '../../../lib/once.ts'
+import { browserItems } from '../../../lib/storage/items.ts'
 import type { LiveState } from '../../../live/live-state.ts'
 import { StoredKeys } from '../../../live/offline/stored-keys.ts'
-import { readItem, writeItem } from '../../../live/offline/stored-session.ts'
 import { useLiveOr } from '../../../live/use-messaging.tsx'
 
-const seen = once(() => new StoredKeys({ getItem: readItem, setItem: writeItem }, 'holdfast-seen-mentions'))
+const seen = once(() => new StoredKeys(browserItems, 'holdfast-seen-mentions'))
 const keyOf = (person: string | undefined, channel: string, seq: number) => `${person} ${channel} ${seq}`
 const listeners = new Set<() => void>()
 let revision = 0

@@ -1,5 +1,7 @@
 /** The notification settings of this browser, and its permission. Unlike the preferences, they do not follow the user. */
+
 import { useSyncExternalStore } from 'react'
+import { browserItems } from '../../../lib/storage/items.ts'
 
 const keys = { notifications: 'holdfast-notices', sound: 'holdfast-sound', hint: 'holdfast-notices-hint' }
 type Setting = keyof typeof keys
@@ -9,20 +11,12 @@ const unstored = new Map<Setting, boolean>()
 
 /** Each setting is on until the user turns it off. */
 export function isOn(setting: Setting): boolean {
-  try {
-    return unstored.get(setting) ?? localStorage.getItem(keys[setting]) !== 'off'
-  } catch {
-    return true
-  }
+  return unstored.get(setting) ?? browserItems.read(keys[setting]) !== 'off'
 }
 
 export function turn(setting: Setting, value: boolean): void {
-  try {
-    localStorage.setItem(keys[setting], value ? 'on' : 'off')
-    unstored.delete(setting)
-  } catch {
-    unstored.set(setting, value)
-  }
+  if (browserItems.write(keys[setting], value ? 'on' : 'off')) unstored.delete(setting)
+  else unstored.set(setting, value)
   for (const listener of listeners) listener()
 }
 

@@ -36,7 +36,10 @@ function tab(stored = new Map<string, string>()) {
     client: client as unknown as Client,
     live,
     personId: 'me',
-    storage: { getItem: (key) => stored.get(key) ?? null, setItem: (key, value) => stored.set(key, value) },
+    storage: {
+      read: (key) => stored.get(key) ?? null,
+      write: (key, value) => Boolean(stored.set(key, value ?? '')),
+    },
   })
   onTestFinished(inbox.start())
   const emit = (name: string, value?: unknown) => handlers.get(name)?.(value)

@@ -7,9 +7,11 @@
  * 3. A message leaves when the read receipt passes it, or when it is opened in this browser. Opening does not move the
  *    receipt, which would report the skipped messages before it as read.
  */
+
 import type { Client } from '@holdfast/api/client'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
+import type { Items } from '../../../lib/storage/items.ts'
 import { type LiveState, lastRead, type WaitingMessage } from '../../../live/live-state.ts'
 import { StoredKeys } from '../../../live/offline/stored-keys.ts'
 
@@ -37,7 +39,7 @@ interface UrgentInboxOptions {
   client: Pick<Client, 'on' | 'history'>
   live: { readonly state: Pick<LiveState, 'channels'>; subscribe: (listener: () => void) => () => void }
   personId: string
-  storage: Pick<Storage, 'getItem' | 'setItem'>
+  storage: Items
 }
 
 export class UrgentInbox {

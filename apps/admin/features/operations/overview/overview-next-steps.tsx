@@ -10,6 +10,7 @@ import { useState } from 'react'
 import { Link } from '../../../components/link.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { urlOf } from '../../../lib/navigation/url-of.ts'
+import { browserItems } from '../../../lib/storage/items.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { nextSteps } from './next-steps.ts'
 
@@ -17,10 +18,10 @@ const storageKey = 'holdfast-steps-done'
 
 /** A page cannot tell whether its browser trusts the CA, so the user says so, and the browser remembers. */
 function useMarkedSteps(): [string[], (key: string) => void] {
-  const [marked, setMarked] = useState(() => localStorage.getItem(storageKey)?.split(' ') ?? [])
+  const [marked, setMarked] = useState(() => browserItems.read(storageKey)?.split(' ') ?? [])
   const mark = (key: string): void => {
     setMarked([...marked, key])
-    localStorage.setItem(storageKey, [...marked, key].join(' '))
+    browserItems.write(storageKey, [...marked, key].join(' '))
   }
   return [marked, mark]
 }

@@ -2,6 +2,7 @@
  * What has been entered during the first boot, kept for this tab so that a reload loses nothing. Passwords are never
  * kept. The recovery codes are kept only until they are confirmed as saved: they cannot be shown a second time.
  */
+import { readJson, tabItems } from '../../../lib/storage/items.ts'
 import type { RecoveryKit } from '../../identity/recovery/kit-text.ts'
 
 /** A facility of its own, a place in one that there is, or one that comes back. */
@@ -46,22 +47,9 @@ export const emptyDraft: Draft = {
 const draftKey = 'holdfast-setup-draft'
 const kitKey = 'holdfast-recovery-kit'
 
-function read(key: string): unknown {
-  try {
-    return JSON.parse(sessionStorage.getItem(key) ?? 'null')
-  } catch {
-    return null
-  }
-}
-
-function write(key: string, value: unknown): void {
-  try {
-    if (value === null) sessionStorage.removeItem(key)
-    else sessionStorage.setItem(key, JSON.stringify(value))
-  } catch {
-    // A browser that keeps nothing can still set the node up, only not across a reload.
-  }
-}
+const read = (key: string): unknown => readJson(tabItems, key)
+const write = (key: string, value: unknown): void =>
+  void tabItems.write(key, value === null ? null : JSON.stringify(value))
 
 const textOf = (value: unknown) => (typeof value === 'string' ? value : '')
 

@@ -1,5 +1,7 @@
 /** The flow that this tab started, stored while the tab is at the provider. The steps are in contract/oidc.ts. */
+
 import type { OidcFinished, OidcRedirect } from '@holdfast/api/contract/oidc'
+import { tabItems } from '../../../../lib/storage/items.ts'
 import { isPopupPurpose, type PopupPurpose } from './reauthentication-window.ts'
 
 const storageKey = 'holdfast.sso'
@@ -15,7 +17,7 @@ export interface PendingFlow extends FlowIntent {
 }
 
 export function goToProvider({ url, flow }: OidcRedirect, intent: FlowIntent): void {
-  window.sessionStorage.setItem(storageKey, JSON.stringify({ ...intent, flow }))
+  tabItems.write(storageKey, JSON.stringify({ ...intent, flow }))
   // The pop-up's first page starts the flow, so Back must not return to it.
   if (isPopupPurpose(intent.purpose)) window.location.replace(url)
   else window.location.assign(url)
@@ -23,7 +25,7 @@ export function goToProvider({ url, flow }: OidcRedirect, intent: FlowIntent): v
 
 /** Returns the flow only once, so that a reload or Back cannot submit the authorization code again. */
 export function takePendingFlow(): PendingFlow | null {
-  const stored = window.sessionStorage.getItem(storageKey)
-  window.sessionStorage.removeItem(storageKey)
+  const stored = tabItems.read(storageKey)
+  tabItems.write(storageKey, null)
   return stored === null ? null : (JSON.parse(stored) as PendingFlow)
 }

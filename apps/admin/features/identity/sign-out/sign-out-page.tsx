@@ -1,0 +1,82 @@
+'use client'
+import { t } from '@lingui/core/macro'
+import { useEffect, useRef, useState } from 'react'
+import { api, noteFailure } from '../../../lib/api.ts'
+import { paths } from '../../../lib/paths.ts'
+import { readRows } from '../../../live/offline/message-store.ts'
+import { readOutbox } from '../../../live/offline/stored-outbox.ts'
+import { countUnsentInTabs } from '../../../live/outbox/unsent-locks.ts'
+import { visitNext } from '../../../live/sign-out/other-origins.ts'
+import { signOut, signOutOnVisit } from '../../../live/sign-out/sign-out.ts'
+import { SignOutDialog } from './sign-out-dialog.tsx'
+
+const sessionTimeoutMs = 5_000
+
+interface Question {
+  unsent: number
+  run: () => Promise<void>
+}
+
+async function countUnsent(person: string): Promise<number> {
+  const [{ sends }, answers] = await Promise.all([
+    readOutbox(person),
+    readRows<{ id: string }>(person, 'answer'),
+  ])
+  return countUnsentInTabs([...sends.map(({ send }) => send), ...(answers ?? [])].map(({ id }) => id))
+}
+
+/** @returns the question, if unsent messages need one */
+async function continueSignOut(): Promise<Question | null> {
+  const request = new URLSearchParams(window.location.hash.slice(1))
+  const sessions = request.get('sessions')?.split(',')
+  if (sessions === undefined) {
+    visitNext()
+    return null
+  }
+  const returns = request.has('returns') && window.history.length > 1
+  const leave = () => (returns ? window.history.back() : window.location.replace(paths.login()))
+  // A refusal deletes the stored messages of a session that has ended already.
+  const me = await api.auth.me
+    .query(undefined, { signal: AbortSignal.timeout(sessionTimeoutMs) })
+    .catch(noteFailure)
+  if (!me || !sessions.includes(me.sessionId)) {
+    leave()
+    return null
+  }
+  const run = () => (returns ? signOutOnVisit(me.sessionId).then(leave) : signOut(me.sessionId))
+  const unsent = await countUnsent(me.personId)
+  if (unsent > 0) return { unsent, run }
+  await run()
+  return null
+}
+
+/** A step of a sign-out that spans several origins (live/sign-out/other-origins.ts). */
+export function SignOutPage() {
+  const [question, setQuestion] = useState<Question | null>(null)
+  const isStarted = useRef(false)
+  const isConfirmed = useRef(false)
+  useEffect(() => {
+    const start = () => void continueSignOut().then(setQuestion)
+    if (!isStarted.current) start()
+    isStarted.current = true
+    const onShow = ({ persisted }: PageTransitionEvent) => persisted && start()
+    window.addEventListener('pageshow', onShow)
+    return () => window.removeEventListener('pageshow', onShow)
+  }, [])
+  return (
+    <main className="hf-entry">
+      <span className="hf-spinner" role="progressbar" aria-label={t`Loading`} />
+      {question !== null && (
+        <SignOutDialog
+          unsent={question.unsent}
+          run={() => {
+            isConfirmed.current = true
+            return question.run()
+          }}
+          title={t`Sign out and delete unsent messages?`}
+          onClose={() => isConfirmed.current || window.location.replace(paths.messages())}
+        />
+      )}
+    </main>
+  )
+}

@@ -1,0 +1,68 @@
+import { beforeEach, expect, test, vi } from 'vitest'
+import { tabItems } from './items.ts'
+import { closeTabStore, openTabStore } from './tab-store.ts'
+
+const keys = vi.hoisted(() => new Map<string, unknown>())
+vi.mock('./databases.ts', () => ({
+  transact: async (_name: string, _mode: string, use: (rows: object) => unknown) =>
+    use({ get: (id: string) => keys.get(id), add: (value: unknown, id: string) => keys.set(id, value) }),
+}))
+
+let items: Record<string, string>
+beforeEach(() => {
+  closeTabStore()
+  keys.clear()
+  items = Object.create({
+    getItem: (key: string) => items[key] ?? null,
+    setItem: (key: string, value: string) => Object.assign(items, { [key]: value }),
+    removeItem: (key: string) => delete items[key],
+  })
+  vi.stubGlobal('sessionStorage', items)
+  return () => void vi.unstubAllGlobals()
+})
+
+const saved = () => expect.poll(() => Object.keys(items)).toEqual(['holdfast-tab-store'])
+
+function reload(person: string) {
+  closeTabStore()
+  return openTabStore(person)
+}
+
+test('the latest value survives a reload, for its user and while its key exists', async () => {
+  const draft = 'Bed 4: 5 mg ✓ '.repeat(2000)
+  const store = await openTabStore('ana')
+  store.write('draft', 'Bed')
+  store.write('draft', draft)
+  await saved()
+  expect(atob(items['holdfast-tab-store'] ?? '')).not.toContain('Bed 4')
+  expect((await reload('ana')).read('draft')).toBe(draft)
+  expect((await reload('ben')).read('draft')).toBeNull()
+  keys.clear()
+  expect((await reload('ana')).read('draft')).toBeNull()
+})
+
+test('after a sign-out nothing is written again, not even by a connection that ends', async () => {
+  const closed = await openTabStore('ana')
+  closed.write('draft', 'Before')
+  closeTabStore()
+  closed.write('draft', 'After')
+  const next = await openTabStore('ana')
+  next.write('other', 'Next sign-in')
+  await saved()
+  const reloaded = await reload('ana')
+  expect([reloaded.read('draft'), reloaded.read('other')]).toEqual([null, 'Next sign-in'])
+})
+
+test('the plain text of version 0.4.0 is read, and replaced at the first write', async () => {
+  items['holdfast-unsent'] = 'Half a sentence'
+  const store = await openTabStore('ana')
+  store.write('other', '1')
+  await saved()
+  expect((await reload('ana')).read('holdfast-unsent')).toBe('Half a sentence')
+})
+
+test('a wipe removes every item that is not listed as kept', () => {
+  Object.assign(items, { 'holdfast-theme': 'dark', 'holdfast-new-feature': 'text', other: 'text' })
+  tabItems.wipe()
+  expect(Object.keys(items)).toEqual(['holdfast-theme'])
+})

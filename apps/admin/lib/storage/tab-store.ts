@@ -1,0 +1,118 @@
+/**
+ * Content that survives a reload and ends with its tab, whatever the policy on browser storage.
+ *
+ * Browsers write sessionStorage to disk, and no page can reach that of a closed tab. The store is therefore one AES-GCM
+ * ciphertext, whose key is in a database that a sign-out deletes.
+ */
+import { transact } from './databases.ts'
+import { type Items, tabItems } from './items.ts'
+
+const sealedKey = 'holdfast-tab-store'
+const ivBytes = 12
+/** Version 0.4.0 kept these items as plain text. */
+const plainKeys = ['holdfast-unsent', 'holdfast-unsent-answers']
+
+async function loadKey(): Promise<CryptoKey> {
+  const read = () => transact<CryptoKey | undefined>('tabKey', 'readonly', (rows) => rows.get('key'))
+  const known = await read()
+  if (known !== undefined) return known
+  const made = await crypto.subtle.generateKey({ name: 'AES-GCM', length: 256 }, false, [
+    'encrypt',
+    'decrypt',
+  ])
+  // This fails if another tab was first.
+  await transact('tabKey', 'readwrite', (rows) => rows.add(made, 'key')).catch(() => {})
+  return (await read()) ?? made
+}
+
+function toText(bytes: Uint8Array): string {
+  let text = ''
+  // A call takes a limited number of arguments.
+  for (let at = 0; at < bytes.length; at += 8192)
+    text += String.fromCharCode(...bytes.subarray(at, at + 8192))
+  return btoa(text)
+}
+
+class TabStore implements Items {
+  readonly person: string
+  readonly loaded: Promise<void>
+  #items = new Map<string, string>()
+  #key: Promise<CryptoKey> | null = null
+  #revision = 0
+
+  constructor(person: string) {
+    this.person = person
+    this.loaded = this.#load()
+  }
+
+  read(key: string): string | null {
+    return this.#items.get(key) ?? null
+  }
+
+  /** If the browser cannot store the value, it lasts until the page is closed. */
+  write(key: string, value: string | null): boolean {
+    if (value === this.read(key)) return true
+    if (value === null) this.#items.delete(key)
+    else this.#items.set(key, value)
+    this.#save().catch(() => {
+      this.#key = null
+    })
+    return true
+  }
+
+  /** The person's ID is authenticated, so the next user of the tab cannot decrypt the store. */
+  #algorithm(iv: Uint8Array<ArrayBuffer>): AesGcmParams {
+    return { name: 'AES-GCM', iv, additionalData: new TextEncoder().encode(this.person) }
+  }
+
+  async #load(): Promise<void> {
+    for (const key of plainKeys) {
+      const value = tabItems.read(key)
+      if (value !== null) this.#items.set(key, value)
+    }
+    // The key is ready before the first write, which a reload may follow at once.
+    this.#key = loadKey()
+    this.#key.catch(() => {})
+    const sealed = tabItems.read(sealedKey)
+    if (sealed === null) return
+    try {
+      const bytes = Uint8Array.from(atob(sealed), (character) => character.charCodeAt(0))
+      const algorithm = this.#algorithm(bytes.slice(0, ivBytes))
+      const plain = await crypto.subtle.decrypt(algorithm, await this.#key, bytes.slice(ivBytes))
+      this.#items = new Map([...JSON.parse(new TextDecoder().decode(plain)), ...this.#items])
+    } catch {
+      // The store is another user's, or a sign-out has deleted its key.
+    }
+  }
+
+  async #save(): Promise<void> {
+    const revision = ++this.#revision
+    // A connection that ends with a sign-out still reports its pending messages.
+    const isWanted = () => current === this && revision === this.#revision
+    if (!isWanted()) return
+    this.#key ??= loadKey()
+    const key = await this.#key
+    if (!isWanted()) return
+    const iv = crypto.getRandomValues(new Uint8Array(ivBytes))
+    const plain = new TextEncoder().encode(JSON.stringify([...this.#items]))
+    const sealed = new Uint8Array(await crypto.subtle.encrypt(this.#algorithm(iv), key, plain))
+    if (!isWanted()) return
+    // The IV's length is a multiple of 3, so the 2 texts join to valid Base64.
+    if (tabItems.write(sealedKey, toText(iv) + toText(sealed)))
+      for (const each of plainKeys) tabItems.write(each, null)
+  }
+}
+
+let current: TabStore | null = null
+
+export async function openTabStore(person: string): Promise<Items> {
+  if (current?.person !== person) current = new TabStore(person)
+  const store = current
+  await store.loaded
+  return store
+}
+
+/** Later writes to the store that was open stay in memory. */
+export function closeTabStore(): void {
+  current = null
+}
