@@ -83,7 +83,7 @@ export function createApi(options: ApiOptions): Api {
     }
   }
   const call = (path: string[], input: unknown): Promise<unknown> =>
-    holdsProof(input)
+    isSingleUse(input)
       ? once(path, input)
       : whileNoMajority(() => once(path, input), options.quorumWaitMs ?? defaultTiming.quorumWaitMs)
   const proven = async (path: string[], input: unknown): Promise<unknown> => {
@@ -101,9 +101,11 @@ export function createApi(options: ApiOptions): Api {
   return pathProxy(proven) as unknown as Api
 }
 
-/** A proof is valid once, even if the call failed: its maker has to make another. */
-const holdsProof = (input: unknown): boolean =>
-  typeof input === 'object' && input !== null && 'proof' in input && input.proof !== undefined
+/** The node may have consumed a device proof or a second factor even if the call failed, so only its maker can try again. */
+function isSingleUse(input: unknown): boolean {
+  const { proof, factor, passkey, kind, code } = Object(input)
+  return (proof ?? factor ?? passkey ?? (kind && code)) !== undefined
+}
 
 /** Asks again while the nodes have no majority and say that nothing was done; a new leader is chosen within seconds. */
 export async function whileNoMajority<T>(
@@ -191,7 +193,8 @@ function authenticatedFetch(options: ApiOptions): Fetch {
     const offsetMs = clockDifference(first)
     if (Math.abs(offsetMs - (clocks.get(origin) ?? 0)) < clockToleranceMs) return first
     clocks.set(origin, offsetMs)
-    return attempt(url, init)
+    // After any other refusal the procedure has run, and has consumed the input's proof or code.
+    return (await first.clone().text()).includes('"proof-invalid"') ? attempt(url, init) : first
   }
 }
 

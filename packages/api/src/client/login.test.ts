@@ -1,7 +1,7 @@
 /** Signing in while a cluster chooses a leader. */
 import { decodeJwt } from 'jose'
 import { expect, test } from 'vitest'
-import type { Fetch } from './api.ts'
+import { createApi, type Fetch } from './api.ts'
 import { deviceKeyOf, generateKeyPair } from './device-key.ts'
 import { login } from './login.ts'
 
@@ -95,4 +95,57 @@ test.each([
   const deviceKey = await deviceKeyOf(await generateKeyPair({ extractable: false }))
   const done = await login({ urls, name: 'anna', password: 'x', deviceKey, fetch: overloaded })
   expect([done.binding, failures]).toEqual(['bound', 2])
+})
+
+const refusal = (holdfast: string, status: number, date = new Date()) =>
+  Response.json(
+    { error: { message: holdfast, code: -32603, data: { holdfast, retryAfterMs: 1000 } } },
+    { status, headers: { date: date.toUTCString() } },
+  )
+
+/** A node that asks for a code, and fails each request with `secret` after it has consumed it. */
+function consuming(secret: string, fail: () => Response | Promise<Response>) {
+  const node = {
+    uses: 0,
+    fetch: (async (_, { body }) => {
+      if (!String(body).includes(secret)) return refusal('code-needed', 401)
+      return node.uses++ === 0 ? await fail() : refusal('wrong-credentials', 401)
+    }) as Fetch,
+  }
+  return node
+}
+
+const code = { kind: 'code', code: '471108' } as const
+const noQuorum = () => refusal('no-quorum', 503)
+const newKey = async () => deviceKeyOf(await generateKeyPair({ extractable: false }))
+
+test.each([true, false])(
+  'regression: a code is sent once when the quorum is lost (device key: %s)',
+  async (hasKey) => {
+    const node = consuming(code.code, noQuorum)
+    const device = hasKey && { deviceKey: await newKey(), enrolled: true }
+    const factor = async () => code
+    await expect(
+      login({ urls, name: 'anna', password: 'x', factor, fetch: node.fetch, ...device }),
+    ).rejects.toMatchObject({ code: 'no-quorum', message: expect.stringContaining('new code') })
+    expect(node.uses).toBe(1)
+  },
+)
+
+test('regression: a single sign-on ticket is not sent again after a lost response', async () => {
+  const node = consuming('sealed', () => Promise.reject(new TypeError('fetch failed')))
+  await expect(login({ urls, name: 'anna', ssoTicket: 'sealed', fetch: node.fetch })).rejects.toThrow(
+    'The outcome of this request is unknown',
+  )
+  expect(node.uses).toBe(1)
+})
+
+test.each([
+  ['no-quorum', noQuorum],
+  ['wrong-credentials', () => refusal('wrong-credentials', 401, new Date(Date.now() + 30_000))],
+])('regression: a re-authentication sends its code once when it fails with %s', async (error, fail) => {
+  const node = consuming(code.code, fail)
+  const api = createApi({ urls, token: 't', deviceKey: await newKey(), fetch: node.fetch })
+  await expect(api.auth.prove.mutate(code)).rejects.toMatchObject({ code: error })
+  expect(node.uses).toBe(1)
 })

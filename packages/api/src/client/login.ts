@@ -171,8 +171,8 @@ async function attempt(options: SignInOptions, prove: boolean): Promise<SignedIn
     }
   }
   const send = async (factor?: FactorProof) => {
-    // Signing in twice leaves a session that nobody uses, and does no other harm; but a code is good once.
-    const repeatable = factor === undefined
+    // Signing in twice leaves a session that nobody uses, and does no other harm; but a code or an SSO ticket is valid once.
+    const repeatable = factor === undefined && ssoTicket === undefined
     const api = createApi({
       urls,
       fetch: renewingProof(),
@@ -200,7 +200,7 @@ async function attempt(options: SignInOptions, prove: boolean): Promise<SignedIn
   const answer = await send().catch(async (error: unknown) => {
     if (!(error instanceof HoldfastError) || options.factor === undefined) throw error
     if (error.code !== 'code-needed' && error.code !== 'passkey-needed') throw error
-    return send(await options.factor(error.code))
+    return send(await options.factor(error.code)).catch(withoutRetry)
   })
   const { token, ...session } = answer
   if (token === undefined)
@@ -209,6 +209,12 @@ async function attempt(options: SignInOptions, prove: boolean): Promise<SignedIn
       `${urls.best} returned no token. Is there a proxy between this machine and the node?`,
     )
   return { token, session }
+}
+
+/** The node may have consumed the second factor before it lost its quorum, and `options.factor` may have no other. */
+function withoutRetry(cause: unknown): never {
+  if (!(cause instanceof HoldfastError) || cause.code !== 'no-quorum') throw cause
+  throw new HoldfastError('no-quorum', `${cause.message} Sign in again with a new code.`, { cause })
 }
 
 /** How far the node's clock is ahead of this machine's, as its last answer told. */
