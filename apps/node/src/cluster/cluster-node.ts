@@ -1,3 +1,5 @@
+import { inEnglish, msg, type NodeText } from '@holdfast/api/contract/node-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Config } from '../config/config.ts'
 import type { Authority } from '../data/authority.ts'
 import type { DataFolder } from '../data/data-folder.ts'
@@ -66,9 +68,9 @@ export interface ClusterNodeOptions {
 /** What the rest of the node is told. */
 export interface ClusterHooks {
   /** The cluster began or ended to take changes. */
-  writable: (writable: boolean, reason: string | null) => void
+  writable: (writable: boolean, reason: Text | null) => void
   /** This node must not serve clients for now; null: it may. */
-  unfit: (reason: string | null) => void
+  unfit: (reason: Text | null) => void
 }
 
 /** A node's part in a cluster: its log engine, its links to the other members, and what it does for all when it leads. */
@@ -101,12 +103,12 @@ export class ClusterNode {
   private readonly record: Job
   private recoveryWritten = false
   private divergenceNoted = false
-  private fenced: string | null
+  private fenced: Text | null
 
   constructor(options: ClusterNodeOptions, onFailure: EtcdLogOptions['onFailure']) {
     this.o = options
     const { folder, membership, config, version, clock, time, logger } = options
-    this.fenced = membership.fencedBecause
+    this.fenced = membership.fencedBecause === inEnglish(removedText) ? removedText : membership.fencedBecause
     this.keys = new MemberKeys(folder)
     const paths = interconnectPaths(folder.path)
     const { nodeId } = folder.identity
@@ -274,13 +276,13 @@ export class ClusterNode {
   }
 
   /** One line when this node must not serve; null: it may. */
-  get unfitBecause(): string | null {
+  get unfitBecause(): Text | null {
     if (this.fenced !== null) return this.fenced
     const state = this.log.ownState
     if (state === 'diverged')
-      return "This node's state has diverged and is being restored from the other nodes."
-    if (this.check.isLeftOut) return 'This node lost its Raft log and is rejoining the cluster.'
-    if (state === 'restoring') return 'This node is copying its state from another node.'
+      return msg`This node's state has diverged and is being restored from the other nodes.`
+    if (this.check.isLeftOut) return msg`This node lost its Raft log and is rejoining the cluster.`
+    if (state === 'restoring') return msg`This node is copying its state from another node.`
     return null
   }
 
@@ -392,17 +394,17 @@ export class ClusterNode {
   }
 
   /** Takes this node out of service for good: its own log says so. @param votesMs how long its etcd still votes */
-  private fence(reason: string, votesMs: number): void {
+  private fence(reason: NodeText, votesMs: number): void {
     if (this.fenced !== null) return
-    this.o.folder.membership.update({ fencedBecause: reason })
+    this.o.folder.membership.update({ fencedBecause: inEnglish(reason) })
     this.retire(reason, votesMs)
   }
 
   /** The same until the next start. */
-  private retire(reason: string, votesMs = 0): void {
+  private retire(reason: NodeText, votesMs = 0): void {
     if (this.fenced !== null) return
     this.fenced = reason
-    this.o.logger.error(reason)
+    this.o.logger.error(inEnglish(reason))
     this.hooks.unfit(reason)
     void this.log.retire(reason, votesMs)
   }

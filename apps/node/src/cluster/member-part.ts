@@ -1,7 +1,10 @@
 import type { ServerFrame } from '@holdfast/api/contract/frames'
+import { inEnglish, msg } from '@holdfast/api/contract/node-text'
+import { asNodeText, type Text } from '@holdfast/api/contract/text-fields'
 import type { Authority } from '../data/authority.ts'
 import type { Part, Status } from '../data/part.ts'
 import type { Standing } from '../data/standing.ts'
+import { wording } from '../platform/texts.ts'
 import type { ClusterNode } from './cluster-node.ts'
 import { confirmationsOf } from './membership/confirmations.ts'
 
@@ -16,7 +19,7 @@ export function standingOf(cluster: ClusterNode): Standing {
     mode: 'cluster',
     isGateway: false,
     leads: () => cluster.log.leads,
-    readOnly: () => (cluster.log.writable ? null : (cluster.log.reason ?? 'The cluster is read-only.')),
+    readOnly: () => (cluster.log.writable ? null : (cluster.log.reason ?? msg`The cluster is read-only.`)),
     unfit: () => cluster.unfitBecause,
     isRemoved: () => cluster.isRemoved,
     leader: () => cluster.leader()?.id ?? null,
@@ -34,7 +37,7 @@ export interface MemberPartOptions {
   /** Tells every client. */
   broadcast: (frame: ServerFrame) => void
   /** Sends every client away. */
-  drain: (reason: string) => void
+  drain: (reason: Text) => void
   httpsPort: () => number
 }
 
@@ -73,31 +76,34 @@ export class MemberPart implements Part {
     const { cluster, core } = this.#o
     const reason = cluster.unfitBecause ?? cluster.versions.waitsBecause ?? core.holds.reason
     return {
-      unready: reason === null ? null : { reason },
-      readOnly: cluster.log.reason,
+      unready: reason === null ? null : { reason: inEnglish(reason) },
+      readOnly: cluster.log.reason && inEnglish(cluster.log.reason),
       cluster: cluster.voterCount,
       joined: cluster.log.hasJoinedIn,
     }
   }
 
-  #quorumChanged(writable: boolean, reason: string | null): void {
+  #quorumChanged(writable: boolean, reason: Text | null): void {
     const { core, broadcast } = this.#o
     const { alerts, holds, logger } = core
     if (writable || holds.reason !== null) alerts.clear('quorum')
-    else alerts.raise('alert', 'quorum', reason ?? 'The cluster is read-only.')
-    logger.warn({ writable, reason }, writable ? 'the cluster is writable' : 'the cluster is read-only')
+    else alerts.raise('alert', 'quorum', asNodeText(reason ?? msg`The cluster is read-only.`))
+    logger.warn(
+      { writable, reason: reason && inEnglish(reason) },
+      writable ? 'the cluster is writable' : 'the cluster is read-only',
+    )
     broadcast({
       t: 'notice',
       level: writable ? 'info' : 'alert',
       code: 'quorum',
-      message: reason ?? 'The cluster is writable again.',
+      ...wording(reason ?? msg`The cluster is writable again.`),
     })
   }
 
-  #fitnessChanged(reason: string | null): void {
+  #fitnessChanged(reason: Text | null): void {
     const { core, drain } = this.#o
     if (reason === null) return
-    core.alerts.raise('alert', 'unfit', reason)
+    core.alerts.raise('alert', 'unfit', asNodeText(reason))
     drain(reason)
   }
 }

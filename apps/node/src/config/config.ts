@@ -11,6 +11,7 @@ import '@holdfast/api/contract/issue-text'
 import { limits } from '@holdfast/api/contract/limits'
 import { networkSchema } from '@holdfast/api/contract/networks'
 import { type NodeSettingKey, settingRanges } from '@holdfast/api/contract/node-setting-keys'
+import { inEnglish, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { ports } from '@holdfast/api/contract/topology'
 import * as z from 'zod'
 import { logLevels } from '../platform/logger.ts'
@@ -21,14 +22,18 @@ export const settingsFileName = 'holdfast.json'
 /** RFC 1123 section 2.1 */
 const hostNamePattern = /^[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?(\.[a-z0-9_]([a-z0-9_-]*[a-z0-9_])?)*$/
 /** A name as DNS writes it ends with a dot, as certificates write it it does not. */
+/** The options of a refinement, whose text `load-config.ts` finds in the issue. */
+const fault = (text: NodeText) => ({ error: inEnglish(text), params: { text } })
+
 const publicNameSchema = z
   .string()
   .min(1)
   .max(253)
   .overwrite((name) => name.replace(/\.$/, '').toLowerCase())
-  .refine((name) => isIP(name) !== 0 || hostNamePattern.test(domainToASCII(name)), {
-    error: 'must be a host name or an IP address, without https:// or a port',
-  })
+  .refine(
+    (name) => isIP(name) !== 0 || hostNamePattern.test(domainToASCII(name)),
+    fault(msg`must be a host name or an IP address, without https:// or a port`),
+  )
 const portSchema = z.int().min(0).max(65_535)
 
 /** Splits `HOST`, `HOST:PORT`, `[IPv6]:PORT` or a bare IPv6 address. */
@@ -36,13 +41,10 @@ export function hostAndPort(text: string): { host: string; port: number | null }
   const [, host = text, port] = /^\[(.+)\](?::(\d+))?$/.exec(text) ?? /^([^:]+):(\d+)$/.exec(text) ?? []
   return { host: host.replace(/\.$/, '').toLowerCase(), port: port === undefined ? null : Number(port) }
 }
-const nodeAddressSchema = z.string().refine(
-  (text) => {
-    const { host, port } = hostAndPort(text)
-    return publicNameSchema.safeParse(host).success && portSchema.min(1).nullable().safeParse(port).success
-  },
-  { error: 'must be a host name or an IP address, with an optional port' },
-)
+const nodeAddressSchema = z.string().refine((text) => {
+  const { host, port } = hostAndPort(text)
+  return publicNameSchema.safeParse(host).success && portSchema.min(1).nullable().safeParse(port).success
+}, fault(msg`must be a host name or an IP address, with an optional port`))
 const maxClusterNodes = 7
 
 /** What the processes of a node can share out among them. */
@@ -277,19 +279,19 @@ export const configSchema = z
   } satisfies Record<NodeSettingKey, z.ZodType>)
   .refine((config) => config.headersTimeoutMs <= config.requestTimeoutMs, {
     path: ['headersTimeoutMs'],
-    error: 'it must not exceed requestTimeoutMs',
+    ...fault(msg`it must not exceed requestTimeoutMs`),
   })
   .refine((config) => config.tlsKeyFile === null || config.tlsCertFile !== null, {
     path: ['tlsKeyFile'],
-    error: 'it requires tlsCertFile',
+    ...fault(msg`it requires tlsCertFile`),
   })
   .refine((config) => config.clusterNodes.length === 0 || config.clusterAddress !== null, {
     path: ['clusterNodes'],
-    error: 'it requires clusterAddress',
+    ...fault(msg`it requires clusterAddress`),
   })
   .refine((config) => config.raftElectionMs >= 5 * config.raftHeartbeatMs, {
     path: ['raftElectionMs'],
-    error: 'it must be at least 5 times raftHeartbeatMs',
+    ...fault(msg`it must be at least 5 times raftHeartbeatMs`),
   })
 
 export type Config = z.output<typeof configSchema>

@@ -1,5 +1,7 @@
 import { join, resolve } from 'node:path'
 import { readCount, unitOfSetting } from '@holdfast/api/contract/duration'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import * as z from 'zod'
 import { readText } from '../platform/unicode-text.ts'
 import {
@@ -57,7 +59,7 @@ export async function readLayers(sources: ConfigSources): Promise<ConfigLayers> 
   const dataDir = flags.dataDir ?? variables.dataDir
   if (typeof dataDir !== 'string' || dataDir === '') {
     throw new ConfigError(
-      `No data folder is set. Use ${flagName('dataDir')} DIR or set ${variableName('dataDir')}.`,
+      msg`No data folder is set. Use ${flagName('dataDir')} DIR or set ${variableName('dataDir')}.`,
     )
   }
   const path = join(dataDir, settingsFileName)
@@ -86,7 +88,7 @@ function fromVariables(variables: Readonly<Record<string, string>>): RawSettings
     const key = keys.get(name)
     if (key === undefined) {
       throw new ConfigError(
-        `The environment variable ${name} is not a known setting. Unset it, or use one of ${[...keys.keys()].join(', ')}.`,
+        msg`The environment variable ${name} is not a known setting. Unset it, or use one of ${[...keys.keys()].join(', ')}.`,
       )
     }
     raw[key] = fromText(key, text)
@@ -133,7 +135,7 @@ async function fromFile(path: string): Promise<RawSettings> {
     text = await readText(path)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return {}
-    throw new ConfigError(`The settings file ${path} cannot be read: ${(error as Error).message}.`, {
+    throw new ConfigError(msg`The settings file ${path} cannot be read: ${(error as Error).message}.`, {
       cause: error,
     })
   }
@@ -141,34 +143,38 @@ async function fromFile(path: string): Promise<RawSettings> {
   try {
     value = JSON.parse(text)
   } catch (error) {
-    throw new ConfigError(`The settings file ${path} is not valid JSON: ${(error as Error).message}.`, {
+    throw new ConfigError(msg`The settings file ${path} is not valid JSON: ${(error as Error).message}.`, {
       cause: error,
     })
   }
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new ConfigError(`The settings file ${path} must contain one JSON object, such as {"port": 7443}.`)
+    throw new ConfigError(
+      msg`The settings file ${path} must contain one JSON object, such as {"port": 7443}.`,
+    )
   }
   if ('dataDir' in value) {
     throw new ConfigError(
-      `The settings file ${path} cannot set dataDir, because the file is inside that folder. Remove the setting.`,
+      msg`The settings file ${path} cannot set dataDir, because the file is inside that folder. Remove the setting.`,
     )
   }
   for (const key of Object.keys(value)) {
     if (!(configKeys as string[]).includes(key)) {
       const known = configKeys.filter((k) => k !== 'dataDir').join(', ')
       throw new ConfigError(
-        `The settings file ${path} has an unknown setting "${key}". Available settings: ${known}.`,
+        msg`The settings file ${path} has an unknown setting "${key}". Available settings: ${known}.`,
       )
     }
   }
   return value as RawSettings
 }
 
-function explain(error: z.ZodError, origin: ((key: ConfigKey) => string) | null): string {
+function explain(error: z.ZodError, origin: ((key: ConfigKey) => string) | null): NodeText {
   const issue = error.issues[0]!
-  if (issue.code === 'unrecognized_keys') return `Unknown setting: ${issue.keys.join(', ')}.`
+  if (issue.code === 'unrecognized_keys') return msg`Unknown setting: ${issue.keys.join(', ')}.`
   const [key, ...rest] = issue.path as [ConfigKey, ...PropertyKey[]]
-  const place = rest.length > 0 ? `, entry ${rest.map(String).join('.')}` : ''
-  const source = origin === null ? '' : ` (from ${origin(key)})`
-  return `The setting ${key}${place}${source} is invalid: ${issue.message}.`
+  const setting = rest.length > 0 ? msg`${key}, entry ${rest.map(String).join('.')}` : key
+  const cause: Text = (issue.code === 'custom' && issue.params?.text) || issue.message
+  return origin === null
+    ? msg`The setting ${setting} is invalid: ${cause}.`
+    : msg`The setting ${setting} (from ${origin(key)}) is invalid: ${cause}.`
 }

@@ -1,3 +1,7 @@
+import { inEnglish } from '@holdfast/api/contract/node-text'
+import { nodeTextFor } from '@holdfast/api/contract/node-text-schema'
+import { asNodeText, type Text } from '@holdfast/api/contract/text-fields'
+import { optionalTexts } from '@holdfast/api/contract/texts-schema'
 import * as z from 'zod'
 import type { AlertCode } from '../platform/alert-codes.ts'
 import type { Alerts } from '../platform/alerts.ts'
@@ -5,6 +9,8 @@ import type { NodeValues } from './node-values.ts'
 
 /** Row of node_setting. */
 const key = 'holds'
+/** A row of its own, because earlier versions accept only strings under `key`. */
+const textsKey = 'hold-texts'
 /** Another copy of this node goes on in its place; the code of the alert too. */
 export const copyHold = 'copy'
 const holdsSchema = z.record(z.string(), z.string())
@@ -20,25 +26,31 @@ export const keptHolds = (values: Pick<NodeValues, 'read'>): Record<string, stri
 export class Holds {
   readonly #values: NodeValues
   readonly #alerts: Alerts
-  readonly #reasons: Map<string, string>
+  readonly #reasons: Map<string, Text>
   /** Codes that the next start will not find. */
   readonly #ending = new Set<string>()
-  #listener: (reason: string | null) => void = () => {}
+  #listener: (reason: Text | null) => void = () => {}
 
   constructor(values: NodeValues, alerts: Alerts) {
     this.#values = values
     this.#alerts = alerts
-    this.#reasons = new Map(Object.entries(keptHolds(values)))
-    for (const [code, reason] of this.#reasons) alerts.raise('alert', code as AlertCode, reason)
+    const texts = optionalTexts.parse(values.read(textsKey)?.value)
+    this.#reasons = new Map(
+      Object.entries(keptHolds(values)).map(([code, reason]) => [
+        code,
+        nodeTextFor(reason, texts?.[code]) ?? reason,
+      ]),
+    )
+    for (const [code, reason] of this.#reasons) alerts.raise('alert', code as AlertCode, asNodeText(reason))
   }
 
   /** The oldest reason, in one line; null: changes are taken. */
-  get reason(): string | null {
+  get reason(): Text | null {
     return this.#reasons.values().next().value ?? null
   }
 
   /** The oldest reason but that of `code`; null: there is no other. */
-  reasonBesides(code: string): string | null {
+  reasonBesides(code: string): Text | null {
     return [...this.#reasons].find(([each]) => each !== code)?.[1] ?? null
   }
 
@@ -50,10 +62,10 @@ export class Holds {
    * @param code names the condition, in the alert too
    * @param reason one line for people: what happened, and what to do
    */
-  set(code: AlertCode, reason: string): void {
-    if (this.#reasons.get(code) === reason) return
+  set(code: AlertCode, reason: Text): void {
+    if (inEnglish(this.#reasons.get(code) ?? '') === inEnglish(reason)) return
     this.#reasons.set(code, reason)
-    this.#alerts.raise('alert', code, reason)
+    this.#alerts.raise('alert', code, asNodeText(reason))
     this.#changed()
   }
 
@@ -71,16 +83,21 @@ export class Holds {
   }
 
   /** Registers the one listener for changes. */
-  onChange(listener: (reason: string | null) => void): void {
+  onChange(listener: (reason: Text | null) => void): void {
     this.#listener = listener
   }
 
   get #kept(): Record<string, string> {
-    return Object.fromEntries([...this.#reasons].filter(([code]) => !this.#ending.has(code)))
+    return Object.fromEntries(
+      [...this.#reasons]
+        .filter(([code]) => !this.#ending.has(code))
+        .map(([code, reason]) => [code, inEnglish(reason)]),
+    )
   }
 
   #changed(): void {
     this.#values.note(key, this.#kept)
+    this.#values.note(textsKey, Object.fromEntries(this.#reasons))
     this.#listener(this.reason)
   }
 }

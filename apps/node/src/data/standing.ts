@@ -1,5 +1,7 @@
 import type { HomeLine } from '@holdfast/api/contract/frames'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import type { Pace, StatusView } from '@holdfast/api/contract/overview'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { EdgeLog } from '../edge/edge-log.ts'
 import type { LinkState } from '../edge/link/link-status.ts'
 import type { BesideLog } from '../log/beside/beside-log.ts'
@@ -16,7 +18,7 @@ export function homeLine({ isLive, since, waiting, refused, signInUntil }: LinkS
     isConnected: isLive,
     ...(since !== null && { since }),
     waiting,
-    ...(refused !== null && { refused }),
+    ...(refused !== null && { refused: inEnglish(refused) }),
     ...(!isLive && since !== null && refused === null && { signInUntil }),
   }
 }
@@ -30,9 +32,9 @@ export interface Standing {
   /** Whether this process does what one does for all: retention, checkpoints, scheduled backups. */
   leads(): boolean
   /** Why nothing can be changed now, in one line; null: it can. */
-  readOnly(): string | null
+  readOnly(): Text | null
   /** Why this process must not serve, in one line; null: it may. */
-  unfit(): string | null
+  unfit(): Text | null
   /** Whether this node was removed from its facility, so that nothing on its disk will be delivered. */
   isRemoved(): boolean
   /** Id of the node that leads; null while none does, and on a single node. */

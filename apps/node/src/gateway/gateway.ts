@@ -8,6 +8,7 @@ import { shares } from '@holdfast/api/contract/budgets'
 import { errorFrame, HoldfastError } from '@holdfast/api/contract/errors'
 import { closeCodes, protocolVersion, type ServerFrame } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import type { Text } from '@holdfast/api/contract/text-fields'
 import type { RawData, WebSocket } from 'ws'
 import type { Listeners } from '../data/changes.ts'
@@ -18,6 +19,7 @@ import { Job } from '../platform/jobs/job.ts'
 import type { Logger } from '../platform/logger.ts'
 import type { Metrics } from '../platform/metrics.ts'
 import { randomToken } from '../platform/random.ts'
+import { wording } from '../platform/texts.ts'
 import type { TimeSlices } from '../platform/time-slices.ts'
 import type { Heartbeats } from '../services/alarms/heartbeats/heartbeats.ts'
 import type { SecurityEvents } from '../services/audit/security-events.ts'
@@ -53,11 +55,11 @@ export interface GatewayOptions {
   clock: Clock
   logger: Logger
   /** Why no client may come in, or go on; null: they may. */
-  closed: () => string | null
+  closed: () => Text | null
   /** Addresses of all members of the cluster, `https://host:port`; empty where there is none. */
   nodes: (host?: string) => string[]
   /** Why nothing can be changed now; null: it can. */
-  readOnly: () => string | null
+  readOnly: () => Text | null
   /** Of an edge node: home. */
   home: Home | null
   budgets: Budgets
@@ -127,13 +129,13 @@ export class Gateway implements Part {
   }
 
   /** Disconnects all clients, so that they connect to another node, or to this one again later. */
-  drain(reason: string): void {
+  drain(reason: Text): void {
     for (const connection of this.connections) this.shutOut(connection, reason)
   }
 
-  private shutOut(connection: Connection, reason: string): void {
+  private shutOut(connection: Connection, reason: Text): void {
     connection.sendText(refusalText(reason))
-    this.close(connection, closeCodes.shuttingDown, reason)
+    this.close(connection, closeCodes.shuttingDown, inEnglish(reason))
   }
 
   /** Takes over an upgraded WebSocket. */
@@ -227,7 +229,7 @@ export class Gateway implements Part {
   }
 
   /** Why nothing can be stored now; null: it can. */
-  get readOnly(): string | null {
+  get readOnly(): Text | null {
     return this.options.readOnly()
   }
 
@@ -246,7 +248,8 @@ export class Gateway implements Part {
     connection.probe?.ask(this.options.clock.monotonic())
     this.pace.joined(connection)
     const { readOnly } = this
-    if (readOnly !== null) connection.send({ t: 'notice', level: 'alert', code: 'quorum', message: readOnly })
+    if (readOnly !== null)
+      connection.send({ t: 'notice', level: 'alert', code: 'quorum', ...wording(readOnly) })
     const { home } = this.options
     if (home !== null && !home.state.isLive) connection.send(lineNotice(home.state))
     // What the client asks for is answered behind it.

@@ -3,10 +3,12 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import { priorities } from '@holdfast/api/contract/names'
+import { msg } from '@holdfast/api/contract/node-text'
 import { kindNumber, operations, ruleOf } from '@holdfast/api/contract/operations'
 import type { Listeners } from '../data/changes.ts'
 import { type Home, homeLine } from '../data/standing.ts'
 import type { LinkState } from '../edge/link/link-status.ts'
+import { wording } from '../platform/texts.ts'
 import { mayRead } from '../state/conversation.ts'
 import type { Directory } from '../state/directory.ts'
 import type { PendingEffect } from '../state/effects.ts'
@@ -18,14 +20,15 @@ import type { FanOut } from './fan-out.ts'
 export function lineNotice(state: LinkState): ServerFrame {
   const about = { code: 'home', home: homeLine(state) } as const
   return state.isLive
-    ? { t: 'notice', level: 'info', message: 'The link to the core is restored.', ...about }
+    ? { t: 'notice', level: 'info', ...wording(msg`The link to the core is restored.`), ...about }
     : {
         t: 'notice',
         level: 'warning',
         ...about,
-        message:
+        ...wording(
           state.refused ??
-          'The link to the core is down. Your messages are queued at this site and sent when the link is restored.',
+            msg`The link to the core is down. Your messages are queued at this site and sent when the link is restored.`,
+        ),
       }
 }
 

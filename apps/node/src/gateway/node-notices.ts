@@ -1,19 +1,24 @@
 import type { ServerFrame } from '@holdfast/api/contract/frames'
+import { inEnglish, msg } from '@holdfast/api/contract/node-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Holds } from '../data/holds.ts'
 import type { Part } from '../data/part.ts'
 import type { Standing } from '../data/standing.ts'
+import { wording } from '../platform/texts.ts'
 import type { Gateway } from './gateway.ts'
 import type { LiveQueries } from './live/live-queries.ts'
 
 /** Tells clients that this node takes no changes, and why, or that it takes them again. */
-const quorumNotice = (reason: string | null): ServerFrame => ({
+const quorumNotice = (reason: Text | null): ServerFrame => ({
   t: 'notice',
   level: reason === null ? 'info' : 'alert',
   code: 'quorum',
-  message: reason ?? 'This node accepts writes again.',
+  ...wording(reason ?? msg`This node accepts writes again.`),
 })
 
-const unreadyFor = (reason: string | null) => ({ unready: reason === null ? null : { reason } })
+const unreadyFor = (reason: Text | null) => ({
+  unready: reason === null ? null : { reason: inEnglish(reason) },
+})
 
 /** Tells clients and /readyz when a node that is alone takes no changes for now. */
 export const holdsPart = ({
@@ -45,15 +50,17 @@ export function linePart({
   let wasLive = false
   const tell = () => {
     const reason = standing.readOnly()
-    if (reason !== told) gateway.broadcast(quorumNotice(reason))
-    told = reason
+    const english = reason && inEnglish(reason)
+    if (english !== told) gateway.broadcast(quorumNotice(reason))
+    told = english
   }
   return {
     name: 'line',
     status: () => {
       const { isLive, refused } = standing.home?.state ?? {}
       // A gateway whose core node is read-only still serves.
-      return isLive && refused === null ? { readOnly: standing.readOnly() } : unreadyFor(standing.readOnly())
+      const reason = standing.readOnly()
+      return isLive && refused === null ? { readOnly: reason && inEnglish(reason) } : unreadyFor(reason)
     },
     coreChecked: () => {
       if ((standing.readOnly() === null) !== (told == null)) tell()

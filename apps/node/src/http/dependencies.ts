@@ -2,6 +2,7 @@ import type { SecureContext } from 'node:tls'
 import type { Caller, Origin } from '@holdfast/api/contract/calls'
 import type { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Services } from '@holdfast/api/contract/services'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { WebSocket } from 'ws'
 import type { Config } from '../config/config.ts'
 import type { Secret } from '../config/secrets.ts'
@@ -159,7 +160,7 @@ export interface HttpDependencies {
   /** Why the disk takes no messages; null: it does. */
   diskRefusal?(): string | null
   /** Why no client may come in; null: they may. */
-  closed(): string | null
+  closed(): Text | null
   /** Whether this is a removed edge node, which still answers commands on its own machine. */
   isRemoved?(): boolean
   /** Prometheus text (exposition format 0.0.4), each line ended. */

@@ -1,6 +1,7 @@
 import type { Duplex } from 'node:stream'
 import { checkHost } from '@holdfast/api/contract/domain'
 import { protocolVersion } from '@holdfast/api/contract/frames'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Config } from '../config/config.ts'
 import { readSecretFile, type Secret } from '../config/secrets.ts'
 import type { Listeners } from '../data/changes.ts'
@@ -53,7 +54,7 @@ export interface WebOptions {
   budgets: Budgets
   slices: TimeSlices
   /** Why no client may come in; null: they may. */
-  closed: () => string | null
+  closed: () => Text | null
   standing: Pick<Standing, 'home'>
   gateway: { accept: HttpDependencies['acceptClient'] }
 }

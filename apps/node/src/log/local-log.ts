@@ -1,5 +1,6 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Logger } from '../platform/logger.ts'
 import { randomToken } from '../platform/random.ts'
 import { encodeBatch, isSignIn } from '../state/commands.ts'
@@ -25,7 +26,7 @@ export interface LocalLogOptions {
   clock: FacilityTime
   logger: Logger
   /** Why this node takes no changes, in one line, but for people who sign in; null: it does. */
-  held: () => string | null
+  held: () => Text | null
   /** Told once for each batch that could not be stored. */
   onFailure: (code: 'disk-full' | 'internal', message: string) => void
 }

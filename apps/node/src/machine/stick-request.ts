@@ -2,6 +2,7 @@
 import { constants, existsSync, readFileSync, rmSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { optionalTexts } from '@holdfast/api/contract/texts-schema'
 import * as z from 'zod'
 import { atomicWriteFile, ensureDir } from '../platform/files.ts'
 import type { AppliancePaths } from './paths.ts'
@@ -41,6 +42,7 @@ export const stickAnswers = {
     problem: z.string().nullable(),
     /** Why the files of messages are not with it; null: they are, or it has none. */
     withoutFiles: z.string().nullable().default(null),
+    texts: optionalTexts,
     copied: z
       .object({ file: z.string(), sha256: z.string(), createdAt: z.int(), index: z.int(), place: z.string() })
       .nullable(),

@@ -1,5 +1,6 @@
 /** What both sides of the peer link agree on: paths, headers, answers and frames. */
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { nodeTextFor, optionalNodeText } from '@holdfast/api/contract/node-text-schema'
 import * as z from 'zod'
 import { peerBounds } from './bounds.ts'
 
@@ -59,20 +60,21 @@ export const callSchema = z.strictObject({
 const refusalSchema = z.object({
   code: z.string(),
   message: z.string().max(2000),
+  text: optionalNodeText,
   retryAfterMs: z.number().nullable().optional(),
 })
 
 export function refusalBody(error: HoldfastError): object {
-  return { code: error.code, message: error.message, retryAfterMs: error.retryAfterMs }
+  return { code: error.code, message: error.message, text: error.text, retryAfterMs: error.retryAfterMs }
 }
 
 /** The error that another node answered with; null when the body tells none. */
 export function parseRefusal(body: unknown, known: (code: string) => boolean): HoldfastError | null {
   const parsed = refusalSchema.safeParse(body)
   if (!parsed.success || !known(parsed.data.code)) return null
-  const { code, message, retryAfterMs } = parsed.data
+  const { code, message, text, retryAfterMs } = parsed.data
   const options = typeof retryAfterMs === 'number' ? { retryAfterMs } : {}
-  return new HoldfastError(code as HoldfastError['code'], message, options)
+  return new HoldfastError(code as HoldfastError['code'], nodeTextFor(message, text) ?? message, options)
 }
 
 const kindSchema = z.string().min(1).max(peerBounds.nameLength)

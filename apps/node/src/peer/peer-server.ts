@@ -12,6 +12,7 @@ import { pipeline } from 'node:stream/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { TLSSocket } from 'node:tls'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import { type WebSocket, WebSocketServer } from 'ws'
 import type { Logger } from '../platform/logger.ts'
 import { peerBounds } from './bounds.ts'
@@ -72,7 +73,7 @@ export interface PeerServerOptions {
   streams: Readonly<Record<string, PeerStream>>
   snapshots: SnapshotSource
   /** Why this node's state is not to be copied, in one line; null: it may be. */
-  unfit: () => string | null
+  unfit: () => Text | null
   /** Takes over the channel that a member opened. */
   acceptChannel: (socket: WebSocket, from: PeerCaller) => void
   logger: Logger

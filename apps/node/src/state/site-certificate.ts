@@ -1,5 +1,6 @@
 /** The stored form of a site certificate. */
 import { acmeConfig, certificateView, keyTypes } from '@holdfast/api/contract/certificate'
+import { optionalNodeText } from '@holdfast/api/contract/node-text-schema'
 import * as z from 'zod'
 
 /** A certificate's scope is this, or the ID of an edge node. */
@@ -25,6 +26,8 @@ export const siteCertificateSchema = z.object({
       /** No order has succeeded under this `id`. */
       isPending: z.boolean(),
       error: z.string().nullable(),
+      /** `error` as an ID with values. It has no meaning while `error` is null. */
+      errorText: optionalNodeText,
       /** Configured names that the installed certificate lacks, because their nodes were unreachable. */
       omittedNames: z.array(z.string()).default([]),
     })

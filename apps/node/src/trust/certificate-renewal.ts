@@ -1,3 +1,4 @@
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Alerts } from '../platform/alerts.ts'
 import type { Clock } from '../platform/clock.ts'
 import { Job } from '../platform/jobs/job.ts'
@@ -68,7 +69,11 @@ export class CertificateRenewal {
       alerts.clear('certificate')
       this.tellForeignNames()
     } catch (error) {
-      alerts.raise('warning', 'certificate', "The node's certificate could not be renewed. See the node log.")
+      alerts.raise(
+        'warning',
+        'certificate',
+        msg`The node's certificate could not be renewed. See the node log.`,
+      )
       throw error
     }
   }
@@ -81,7 +86,7 @@ export class CertificateRenewal {
       alerts.raise(
         'warning',
         'foreign-names',
-        `The facility's CA does not permit ${names.join(', ')} (publicNames, clusterAddress): clients that use such a name get a warning. Use the facility's domain or private addresses, or create a CA that permits it: holdfast ca replace.`,
+        msg`The facility's CA does not permit ${names.join(', ')} (publicNames, clusterAddress): clients that use such a name get a warning. Use the facility's domain or private addresses, or create a CA that permits it: holdfast ca replace.`,
       )
   }
 }

@@ -1,6 +1,8 @@
 /** The backup target: a server or another node that receives a copy of each backup. */
 import * as z from 'zod'
 import { type Caller, reference } from './calls.ts'
+import type { NodeText } from './node-text.ts'
+import type { HasTexts } from './text-fields.ts'
 
 export const defaultTargetPorts = { smb: 445, sftp: 22 } as const
 
@@ -76,7 +78,7 @@ export const backupTargetSetInput = z.object({
 })
 export type BackupTargetSetInput = z.output<typeof backupTargetSetInput>
 
-export interface BackupTargetStatus {
+export interface BackupTargetStatus extends HasTexts {
   target: BackupTarget | null
   version: number
   /** The other nodes of the facility, by name. */
@@ -84,14 +86,14 @@ export interface BackupTargetStatus {
   /** The backup that this node is copying. */
   copying: string | null
   /** This node's last attempt, if it failed. */
-  failure: { at: number; message: string; retryAt: number } | null
+  failure: { at: number; message: string; text?: NodeText | undefined; retryAt: number } | null
   /** Problems that did not prevent this node's last copy, such as failed pruning. */
   warnings: string[]
   /** Null: the facility has no SSH key yet. */
   sshPublicKey: string | null
 }
 
-export interface BackupTargetTest {
+export interface BackupTargetTest extends HasTexts {
   /** Null: a test file was written and renamed. */
   problem: string | null
   /** The file could not be read back or deleted. Copies work nevertheless. */

@@ -2,6 +2,7 @@
 
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
+import type { NodeText } from './node-text.ts'
 import { timeOfDaySchema } from './time-schemas.ts'
 
 export const backupScheduleSchema = z.discriminatedUnion('kind', [
@@ -152,7 +153,7 @@ export interface BackupStatus {
   folder: string
   running: BackupProgress | null
   /** The last attempt of this node since it started, when it failed. */
-  failure: { at: number; message: string } | null
+  failure: { at: number; message: string; text?: NodeText | undefined } | null
   /** The newest backup of each node that made one. */
   last: BackupMade[]
   /** Label of the USB stick that gets each new backup; null: this machine copies to none. */

@@ -2,6 +2,8 @@
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
 import { asciiHostName } from './domain.ts'
+import { msg } from './node-text.ts'
+import { optionalTexts } from './texts-schema.ts'
 import { pushCaSchema } from './tokens.ts'
 
 export const certificateLimits = { names: 32, files: 8, fileBytes: 64 * 1024, chainLength: 8 } as const
@@ -35,10 +37,10 @@ export type CertificateTarget = z.output<typeof certificateTarget>
 const confirm = z.boolean().optional()
 
 /** The last sentence of a `bad-request` error that `confirm` overrides. */
-export const confirmationRequest = 'To continue anyway, confirm the change.'
+export const confirmationRequest = msg`To continue anyway, confirm the change.`
 
 export const needsConfirmation = (error: unknown): boolean =>
-  error instanceof Error && error.message.endsWith(confirmationRequest)
+  error instanceof Error && error.message.endsWith(confirmationRequest.id)
 
 export const certificateRequest = certificateTarget.extend({
   names: siteNamesSchema,
@@ -129,12 +131,20 @@ export const certificateStatus = z.object({
   /** The certificate signing request (CSR) that awaits its certificate. */
   request: z.object({ names: z.array(z.string()), csr: z.string() }).nullable(),
   acme: acmeConfig
-    .extend({ isOrdering: z.boolean(), renewsAt: z.number().nullable(), error: z.string().nullable() })
+    .extend({
+      isOrdering: z.boolean(),
+      renewsAt: z.number().nullable(),
+      error: z.string().nullable(),
+      texts: optionalTexts,
+    })
     .nullable(),
   /** Present if the answering node has `tlsCertFile`. `error` is the reason why it refuses the current files. */
-  files: z.object({ node: z.string(), path: z.string(), error: z.string().nullable() }).nullable(),
+  files: z
+    .object({ node: z.string(), path: z.string(), error: z.string().nullable(), texts: optionalTexts })
+    .nullable(),
   /** About clients that reject the certificate, its lifetime, and cluster nodes that it does not name. */
   warnings: z.array(z.string()),
+  texts: optionalTexts,
   /** The edge node has not received the last installation or removal. */
   isDeliveryPending: z.boolean(),
   /** The edge nodes that can have a certificate of their own. */

@@ -3,6 +3,7 @@ import * as z from 'zod'
 import type { Caller, Origin } from './calls.ts'
 import { displayNameSchema, nameSchema } from './names.ts'
 import type { Pace } from './overview.ts'
+import type { HasTexts } from './text-fields.ts'
 
 /** A host name (RFC 1123) or an IP address, without port. */
 export const addressSchema = z
@@ -184,7 +185,7 @@ export interface ClusterMember {
   } | null
 }
 
-export interface ClusterView {
+export interface ClusterView extends HasTexts {
   mode: 'single' | 'cluster'
   /** Node that answered. */
   nodeId: string
@@ -270,7 +271,7 @@ export const admissionSchema = z.object({
 export type Admission = z.infer<typeof admissionSchema>
 
 /** What recovering from lost quorum would mean. */
-export interface RecoveryPlan {
+export interface RecoveryPlan extends HasTexts {
   /** Its name, which is typed to decide. */
   facility: string
   /** False: the cluster has its quorum, or a node further ahead can be reached. */

@@ -1,5 +1,6 @@
 /** What members that still accept the keys of removed nodes mean: the same words on the command line and in the UI. */
 import type { ClusterView } from './cluster.ts'
+import { joinTexts, msg, type NodeText } from './node-text.ts'
 import { spareVoters } from './quorum.ts'
 
 /** One line; null: no member accepts them. */
@@ -7,10 +8,13 @@ export function formerKeysText({
   // A node before 0.2.0 does not tell.
   acceptFormerKeys = [],
   voters,
-}: Partial<Pick<ClusterView, 'acceptFormerKeys'>> & Pick<ClusterView, 'voters'>): string | null {
+}: Partial<Pick<ClusterView, 'acceptFormerKeys'>> & Pick<ClusterView, 'voters'>): NodeText | null {
   if (acceptFormerKeys.length === 0) return null
-  const who = `The keys of removed nodes are still accepted on the Raft port of ${acceptFormerKeys.join(', ')}.`
+  const who = msg`The keys of removed nodes are still accepted on the Raft port of ${acceptFormerKeys.join(', ')}.`
   return spareVoters(voters) === 0
-    ? `${who} Replacing the keys restarts etcd, which would pause writes for a few seconds: add a node, or run holdfast cluster renew-keys.`
-    : `${who} The keys are being replaced, one node at a time.`
+    ? joinTexts([
+        who,
+        msg`Replacing the keys restarts etcd, which would pause writes for a few seconds: add a node, or run holdfast cluster renew-keys.`,
+      ])
+    : joinTexts([who, msg`The keys are being replaced, one node at a time.`])
 }

@@ -2,6 +2,7 @@
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
 import { ldapDraft } from './ldap.ts'
+import { msg, type NodeText } from './node-text.ts'
 import type { Role } from './policy-rule.ts'
 
 export const ldapSyncLimits = {
@@ -61,18 +62,18 @@ export const isLargeSuspension = ({
   suspensions > 1 && suspensions * 100 > accounts * ldapSyncLimits.guardPercent
 
 /** Completes "The sync would …". */
-export function holdReason(hold: LdapSyncHold): string {
+export function holdReason(hold: LdapSyncHold): NodeText {
   const { suspensions, accounts, emptiedGroups = [] } = hold
   const names = emptiedGroups.slice(0, ldapSyncLimits.namedGroups).map(({ name }) => name)
   const more = emptiedGroups.length - names.length
-  return [
-    isLargeSuspension(hold) &&
-      `suspend ${suspensions} of ${accounts} directory accounts, which is more than ${ldapSyncLimits.guardPercent} %`,
-    names.length > 0 &&
-      `remove all directory accounts from the ${names.length === 1 ? 'group' : 'groups'} ${names.join(', ')}${more > 0 ? ` and ${more} more` : ''}`,
-  ]
-    .filter(Boolean)
-    .join(', and ')
+  const list = more > 0 ? msg`${names.join(', ')} and ${more} more` : names.join(', ')
+  const suspend = msg`suspend ${suspensions} of ${accounts} directory accounts, which is more than ${ldapSyncLimits.guardPercent} %`
+  const remove =
+    names.length === 1
+      ? msg`remove all directory accounts from the group ${list}`
+      : msg`remove all directory accounts from the groups ${list}`
+  if (names.length === 0) return suspend
+  return isLargeSuspension(hold) ? msg`${suspend}, and ${remove}` : remove
 }
 
 export interface LdapSyncPreview {
@@ -105,7 +106,7 @@ export interface LdapSyncStatus {
   nextAt: number | null
   hold: (LdapSyncHold & { since: number }) | null
   /** Null once the directory answers completely again. */
-  failure: { message: string; since: number; count: number } | null
+  failure: { message: string; text?: NodeText | undefined; since: number; count: number } | null
 }
 
 /** Without `config`, the saved configuration is used. */

@@ -2,6 +2,7 @@
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
 import { type ExternalUser, providerMappings } from './identities.ts'
+import type { NodeText } from './node-text.ts'
 import { pushCaSchema } from './tokens.ts'
 
 export const ldapKinds = ['active-directory', 'openldap'] as const
@@ -132,6 +133,8 @@ export interface LdapUser extends ExternalUser {
 }
 
 export interface LdapProblem {
+  /** `message` as an ID with values. */
+  text?: NodeText | undefined
   code:
     | 'name'
     | 'refused'

@@ -2,6 +2,7 @@
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
 import { type NodeTarget, nodeTarget } from './nodes.ts'
+import { optionalTexts } from './texts-schema.ts'
 
 const settingValueSchema = z.union([z.string(), z.number(), z.array(z.string())]).nullable()
 export type SettingValue = z.infer<typeof settingValueSchema>
@@ -22,6 +23,7 @@ export const nodeSettingSchema = z.object({
   locked: z.boolean(),
   /** Why the API cannot change the setting, and where it is set instead. */
   lockReason: z.string().nullable(),
+  texts: optionalTexts,
   /** A saved change takes effect at the next restart. */
   restartPending: z.boolean(),
   appliesImmediately: z.boolean(),
@@ -35,6 +37,7 @@ export const nodeConfigViewSchema = z.object({
   settings: z.array(nodeSettingSchema),
   /** Why holdfast.json is unusable. No setting can be changed until it is corrected. */
   fileError: z.string().nullable(),
+  texts: optionalTexts,
   /** When the generated metrics token was created; null: there is none. */
   metricsTokenCreatedAt: z.number().nullable(),
 })
@@ -109,6 +112,7 @@ const inputViewSchema = inputActivitySchema.extend({
   /** Why the port could not be opened. */
   error: z.string().nullable(),
   lockReason: z.string().nullable(),
+  texts: optionalTexts,
 })
 export type InputView = z.infer<typeof inputViewSchema>
 

@@ -1,6 +1,7 @@
 /** Calls that concern one node of the facility, whichever node receives them. */
 import * as z from 'zod'
 import { type Caller, reference } from './calls.ts'
+import type { HasTexts } from './text-fields.ts'
 
 /** The node, by name or id. Absent: the node that the client is connected to. */
 export const nodeTarget = z.object({ node: reference.optional() })
@@ -12,7 +13,7 @@ export const restartInput = nodeTarget.extend({
 })
 export type RestartInput = z.infer<typeof restartInput>
 
-export interface RestartPlan {
+export interface RestartPlan extends HasTexts {
   /** The node's name. */
   node: string
   /** When its service last started, by its own clock. A new value means that a restart is complete. */

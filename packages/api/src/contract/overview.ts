@@ -2,6 +2,8 @@
 import * as z from 'zod'
 import { homeLineSchema } from './frames.ts'
 import { optionalNodeText } from './node-text-schema.ts'
+import type { NodeText } from './node-text.ts'
+import { optionalTexts } from './texts-schema.ts'
 
 const alertSchema = z.object({
   level: z.enum(['info', 'warning', 'alert']),
@@ -46,6 +48,7 @@ const paceSchema = z.object({
   ),
   /** What makes them slow, in one line; null: they are not. */
   slow: z.string().nullable(),
+  texts: optionalTexts,
 })
 export type Pace = z.infer<typeof paceSchema>
 

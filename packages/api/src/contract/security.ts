@@ -3,6 +3,8 @@ import * as z from 'zod'
 import type { ForwardingFailure } from './audit-forwarding.ts'
 import { type Caller, reference } from './calls.ts'
 import type { Role } from './policy-rule.ts'
+import type { HasTexts } from './text-fields.ts'
+import { optionalTexts } from './texts-schema.ts'
 
 export const securityLimits = {
   ports: 32,
@@ -74,6 +76,7 @@ export const nodeSecuritySchema = z.object({
     .nullable(),
   /** The reason why the node refuses its site certificate files. */
   certificateFileError: z.string().max(securityLimits.errorChars).nullable(),
+  texts: optionalTexts,
   ports: z.array(listeningPort).max(securityLimits.ports),
   destinations: z.array(nodeDestination).max(securityLimits.destinationsPerNode),
 })
@@ -92,7 +95,7 @@ export type NodeCheck =
   | 'outgoing'
   | 'version'
 
-export interface SecurityFinding<Check = FacilityCheck | NodeCheck> {
+export interface SecurityFinding<Check = FacilityCheck | NodeCheck> extends HasTexts {
   check: Check
   /** `info`: an inventory that Holdfast does not judge. */
   level: 'ok' | 'info' | 'warning' | 'unknown'

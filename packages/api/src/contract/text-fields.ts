@@ -1,11 +1,20 @@
 /**
  * Translatable fields of API results. A field keeps its English string, and the object's `texts` has the same text as a `NodeText` under
  * the field's name: `{ reason: 'No quorum.', texts: { reason: { id: 'No quorum.' } } }`. Older nodes send no `texts`.
+ * A field named `message` has `text` beside it instead, as in errors, frames and alerts.
  */
-import { inEnglish, type NodeText } from './node-text.ts'
+import { inEnglish, joinTexts, type NodeText } from './node-text.ts'
 
 /** A string is shown as it is, in every language. */
 export type Text = string | NodeText
+
+export const asNodeText = (text: Text): NodeText => (typeof text === 'string' ? joinTexts([text]) : text)
+
+/** A text that exceeds the limit becomes its shortened English. */
+export function limitText(text: Text, maxChars: number): Text {
+  const english = inEnglish(text)
+  return english.length <= maxChars ? text : english.slice(0, maxChars)
+}
 
 export type Texts = Record<string, Text | Text[]>
 
@@ -31,10 +40,6 @@ export function withTexts<Fields extends Record<string, Field>>(
   }
   return { ...english, ...(Object.keys(texts).length > 0 && { texts }) } as never
 }
-
-/** The fields `message` and `text` of an error or a frame. */
-export const messageFields = (text: Text): { message: string; text?: NodeText } =>
-  typeof text === 'string' ? { message: text } : { message: inEnglish(text), text }
 
 type Translatable<Value> = Value extends string ? Text : Value extends readonly string[] ? Text[] : Value
 

@@ -2,6 +2,7 @@
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
 import { lineSchema } from './names.ts'
+import type { HasTexts } from './text-fields.ts'
 
 export const ports = {
   https: { number: 7443, setting: 'port', what: 'HTTPS' },
@@ -82,7 +83,7 @@ export interface TopologyNode {
 }
 
 /** One node's way to a port of another. */
-export interface PathView {
+export interface PathView extends HasTexts {
   from: string
   to: string
   port: PortName
@@ -97,7 +98,7 @@ export interface PathView {
 }
 
 /** Ways that are closed, or not known, for the same reason, for people to read. */
-export interface Fault {
+export interface Fault extends HasTexts {
   /** Ids of those who are kept from it. */
   from: string[]
   to: string
@@ -107,10 +108,11 @@ export interface Fault {
 
 export function faultsOf(paths: readonly PathView[]): Fault[] {
   const byPair = new Map<string, Fault>()
-  for (const { from, to, number, problem } of paths.filter(({ state }) => state !== 'open')) {
+  for (const { from, to, number, problem, texts } of paths.filter(({ state }) => state !== 'open')) {
     const key = JSON.stringify([from, to, problem])
     const known = byPair.get(key)
-    if (known === undefined) byPair.set(key, { from: [from], to, ports: [number], problem: problem ?? '' })
+    if (known === undefined)
+      byPair.set(key, { from: [from], to, ports: [number], problem: problem ?? '', ...(texts && { texts }) })
     else known.ports.push(number)
   }
   const gathered = new Map<string, Fault>()

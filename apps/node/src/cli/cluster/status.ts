@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClusterMember, ClusterView } from '@holdfast/api/contract/cluster'
 import { missingContact } from '@holdfast/api/contract/contact'
 import { formerKeysText } from '@holdfast/api/contract/former-keys'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import type { Pace } from '@holdfast/api/contract/overview'
 import { spareVoters } from '@holdfast/api/contract/quorum'
 import type { Command } from 'commander'
@@ -100,7 +101,7 @@ export function statusLines(view: ClusterView, nowMs = Date.now()): string[] {
     verdict(view),
     ...table(view.members, columns(view)),
     ...view.members.flatMap((member) => troubles(view, member, nowMs)),
-    ...(formerKeys === null ? [] : [red(formerKeys)]),
+    ...(formerKeys === null ? [] : [red(inEnglish(formerKeys))]),
     ...paceLines(view.pace),
     ...(open > 0 ? [`${count(open, 'open invitation')}: holdfast cluster invitations`] : []),
   ]

@@ -9,6 +9,7 @@ import {
   ldapSyncLimits,
   ldapSyncRun,
 } from '@holdfast/api/contract/ldap-sync'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { type Command, Option } from 'commander'
 import { exitCodes, UsageError } from '../errors.ts'
 import { count, dateTime, facts, note, print, printJson, table } from '../output.ts'
@@ -113,7 +114,7 @@ function details(change: LdapSyncChange): string {
 const summary = ({ create, update, suspend, reactivate, skip }: LdapSyncCounts): string =>
   `${create} created, ${update} updated, ${suspend} suspended, ${reactivate} reactivated, ${skip} skipped`
 
-const holdText = (hold: LdapSyncHold): string => `The sync would ${holdReason(hold)}.`
+const holdText = (hold: LdapSyncHold): string => `The sync would ${inEnglish(holdReason(hold))}.`
 
 async function status(flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)

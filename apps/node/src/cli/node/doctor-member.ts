@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join, resolve } from 'node:path'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import type Database from 'better-sqlite3'
 import { OwnAddress } from '../../cluster/membership/own-address.ts'
 import { RaftPlaces } from '../../cluster/raft-safety/raft-places.ts'
@@ -25,7 +26,7 @@ function* findings(folder: string, db: Database.Database): Generator<Finding> {
   if (lost !== null)
     yield wrong(
       'address',
-      lost,
+      inEnglish(lost),
       `Add that address to this machine again, alongside the new one. Then announce the new address to the other nodes: holdfast cluster address NEW. See "Change a node's address" in docs/operating/cluster.md.`,
     )
   const nodeId = db.prepare('SELECT nodeId FROM identity').pluck().get() as string

@@ -6,6 +6,9 @@
  *
  * The recorded versions only say whom to ask: after an update of a stopped cluster, they are all out of date.
  */
+
+import { msg } from '@holdfast/api/contract/node-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import * as z from 'zod'
 import type { KnownPeer } from '../../data/membership.ts'
 import type { PeerClient } from '../../peer/peer-client.ts'
@@ -27,7 +30,7 @@ interface Cluster {
   nodes: readonly Pick<NodeRecord, 'id' | 'version'>[]
   peers(): readonly KnownPeer[]
   clientOf(peer: KnownPeer): PeerClient
-  log: { wait(reason: string): void }
+  log: { wait(reason: Text): void }
   /** The next step towards starting etcd. */
   check: { start(): void }
 }
@@ -43,7 +46,7 @@ export class MemberVersions {
     },
   })
   /** Why this node has not started its etcd; null: it does not wait for an update. */
-  waitsBecause: string | null = null
+  waitsBecause: Text | null = null
   readonly #o: MemberVersionsOptions
   readonly #cluster: Cluster
   /** The latest answers, by node id. */
@@ -68,7 +71,7 @@ export class MemberVersions {
   }
 
   /** Why this node must not start its etcd; null: it may. */
-  whyNotStart(): string | null {
+  whyNotStart(): Text | null {
     const { version: own } = this.#o
     const others = this.#peers().map((peer) => ({
       ...peer,
@@ -81,7 +84,7 @@ export class MemberVersions {
     const refusing = 1 + others.filter(({ version }) => isTooOld(oldest.version, version)).length
     if (refusing > (others.length + 1) / 2) return null
     if (this.#answers.has(oldest.nodeId)) return whyTooOld(oldest, own)
-    return `This node is waiting for ${oldest.name}, which last ran version ${oldest.version}. Start that node with ${oldestCompatible(own)} or later.`
+    return msg`This node is waiting for ${oldest.name}, which last ran version ${oldest.version}. Start that node with ${oldestCompatible(own)} or later.`
   }
 
   /** Asks the members for their versions, as long as one is recorded as too old. */

@@ -1,6 +1,8 @@
 /** Changes of membership, as the leader carries them out. */
 import type { Admission, ClusterAdmit } from '@holdfast/api/contract/cluster'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { inEnglish } from '@holdfast/api/contract/node-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Authority } from '../../data/authority.ts'
 import { EtcdError } from '../../log/etcd/errors.ts'
 import type { EtcdMember } from '../../log/etcd/etcd-client.ts'
@@ -189,7 +191,7 @@ export class Members {
     if (problem !== null)
       throw new HoldfastError(
         'conflict',
-        `${node.name} is unreachable at ${address}, port ${node.peerPort}: ${problem}. Its address remains ${node.address}.`,
+        `${node.name} is unreachable at ${address}, port ${node.peerPort}: ${inEnglish(problem)}. Its address remains ${node.address}.`,
       )
     if (node.memberId !== null && node.raftPort !== null)
       await cluster.log.client.updateMember(node.memberId, raftUrl(address, node.raftPort))
@@ -197,7 +199,7 @@ export class Members {
   }
 
   /** Null: the node answers at this address. */
-  private async whyNotAt({ id, peerPort }: NodeRecord, host: string): Promise<string | null> {
+  private async whyNotAt({ id, peerPort }: NodeRecord, host: string): Promise<Text | null> {
     if (peerPort === null) return null
     const { authority: authorities, key, certificate } = new MemberKeys(this.core.folder).forPeers()
     const own = { key, certificate }

@@ -1,4 +1,5 @@
 import { networkInterfaces } from 'node:os'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { NodeValues } from '../../data/node-values.ts'
 
 /** Row of node_setting: the cluster's address of this machine, once one of its interfaces has had it. */
@@ -33,9 +34,9 @@ export class OwnAddress {
   }
 
   /** A sentence; null: it has the address, or never had it. */
-  get lost(): string | null {
+  get lost(): NodeText | null {
     if (this.#values.read(key)?.value !== this.#address || this.#present().includes(this.#address))
       return null
-    return `This machine has none of its cluster's addresses (${this.#address}).`
+    return msg`This machine has none of its cluster's addresses (${this.#address}).`
   }
 }

@@ -1,10 +1,10 @@
+import { msg } from '@holdfast/api/contract/node-text'
 import type { KnownPeer, MembershipFile } from '../../data/membership.ts'
 import type { KnownMember } from '../../peer/peer-server.ts'
 import type { Directory } from '../../state/directory.ts'
 
 /** Why a node that is a member no more serves nobody. */
-export const removedText =
-  'This node was removed from the cluster; to use it again, stop it and run holdfast cluster join.'
+export const removedText = msg`This node was removed from the cluster; to use it again, stop it and run holdfast cluster join.`
 
 export interface RosterOptions {
   nodeId: string

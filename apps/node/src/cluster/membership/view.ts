@@ -2,6 +2,7 @@
 
 import type { ClusterMember, ClusterView, InvitationView, MemberState } from '@holdfast/api/contract/cluster'
 import { quorumOf } from '@holdfast/api/contract/quorum'
+import { withTexts } from '@holdfast/api/contract/text-fields'
 import type { Row } from '@holdfast/db'
 import type { Authority } from '../../data/authority.ts'
 import { httpsUrl } from '../../platform/addresses.ts'
@@ -85,7 +86,7 @@ export function singleView(
     quorum: 1,
     reachableVoters: 1,
     writable: core.holds.reason === null,
-    reason: core.holds.reason,
+    ...withTexts({ reason: core.holds.reason }),
     commonVersion: version,
     members: [member],
     acceptFormerKeys: [],
@@ -112,7 +113,7 @@ export function clusterView(core: Authority, cluster: ClusterNode, startedAt: nu
     quorum: quorumOf(voters),
     reachableVoters: healthy,
     writable: log.writable,
-    reason: log.reason,
+    ...withTexts({ reason: log.reason }),
     commonVersion: cluster.commonVersion,
     members,
     acceptFormerKeys: acceptFormerKeys(core),

@@ -6,6 +6,9 @@
  * that, so that it has everything they can have heard · 3 the decision · 4 whenever a member is connected again later, the two
  * compare once more, because nobody may have been there to know better at the start.
  */
+
+import { inEnglish, msg } from '@holdfast/api/contract/node-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import * as z from 'zod'
 import { leaderCall, memberCall } from '../../data/calls/definition.ts'
 import type { NodeCalls } from '../../data/calls/node-calls.ts'
@@ -156,7 +159,7 @@ export class RaftCheck {
   async #examine(heard: RaftPlace, by: string): Promise<void> {
     const log = await this.#readLog(0)
     if (log !== null && heard.memberId === log.memberId && heard.index > log.index)
-      this.#foundOut(`its Raft log ends at entry ${log.index}, but ${by} saw it reach ${heard.index}`)
+      this.#foundOut(msg`its Raft log ends at entry ${log.index}, but ${by} saw it reach ${heard.index}`)
   }
 
   /** Compares once more, as a member is connected again. */
@@ -173,28 +176,31 @@ export class RaftCheck {
    * A majority that has written with this node has decided already without what it forgot. Now its vote can do no more harm, and
    * those who know better need this majority to join it: so this node leaves when the others are one without it.
    */
-  #foundOut(loss: string): void {
+  #foundOut(loss: Text): void {
     const { isNeeded, logger } = this.#o
     if (!isNeeded()) this.#stopFor(loss)
     else if (this.#timer === null) {
-      logger.warn({ reason: loss }, 'this node will rejoin once the others have a quorum without it')
+      logger.warn(
+        { reason: inEnglish(loss) },
+        'this node will rejoin once the others have a quorum without it',
+      )
       this.#later(neededMs, () => this.meet())
     }
   }
 
   /** The state of this node differs from that of a majority: what its etcd holds may differ as well. */
   diverged(index: number): void {
-    this.#stopFor(`its state diverged from the other nodes at entry ${index}`)
+    this.#stopFor(msg`its state diverged from the other nodes at entry ${index}`)
   }
 
   /** etcd ended, and may do so at every start. */
   ended(why: string): void {
     // The leader holds entries for confirmed here that are not there, or other ones.
     if (/tocommit\(\d+\) is out of range|conflict with committed entry|couldn't find local name/.test(why))
-      this.#stopFor('its Raft log lacks entries that it had acknowledged')
+      this.#stopFor(msg`its Raft log lacks entries that it had acknowledged`)
     // It begins a log only with the present list of members. To join again brings that list.
     else if (why.includes('error validating peerURLs'))
-      this.#stopFor('the cluster membership has changed since it was added')
+      this.#stopFor(msg`the cluster membership has changed since it was added`)
   }
 
   async #decide(): Promise<void> {
@@ -206,7 +212,7 @@ export class RaftCheck {
       const forgotten = facts.decided ? null : forgottenOf(facts)
       if (forgotten !== null && places.loss === null) places.lost(forgotten)
       const { start, loss } = decideStart(facts)
-      this.loss = loss
+      this.loss = loss && inEnglish(loss)
       if (start === 'start') {
         this.#atStart = facts.log?.index ?? 0
         this.#runs = true
@@ -214,7 +220,7 @@ export class RaftCheck {
         log.takePart()
         return
       }
-      if (loss === null) log.wait('This node is waiting for the other nodes to verify its Raft log.')
+      if (loss === null) log.wait(msg`This node is waiting for the other nodes to verify its Raft log.`)
       else this.#tell(loss)
       const wasLeftOut = this.isLeftOut
       this.isLeftOut = start === 'rejoin'
@@ -295,18 +301,18 @@ export class RaftCheck {
   }
 
   /** From now on it does not vote; after the restart it decides with all that is known. */
-  #stopFor(loss: string): void {
+  #stopFor(loss: Text): void {
     const { places, restart } = this.#o
     if (this.#stopped || !this.#runs || places.loss !== null) return
     places.lost(loss)
-    restart(loss)
+    restart(inEnglish(loss))
   }
 
-  #tell(loss: string): void {
+  #tell(loss: Text): void {
     const { log, logger, holds } = this.#o
-    const reason = `This node is not voting, because ${loss}. It rejoins automatically once the other nodes are available. Remove any node that stays down; if a majority is permanently lost, see holdfast cluster recover --plan.`
+    const reason = msg`This node is not voting, because ${loss}. It rejoins automatically once the other nodes are available. Remove any node that stays down; if a majority is permanently lost, see holdfast cluster recover --plan.`
     log.wait(reason)
-    if (!holds.has(holdCode)) logger.error(reason)
+    if (!holds.has(holdCode)) logger.error(inEnglish(reason))
     holds.set(holdCode, reason)
   }
 

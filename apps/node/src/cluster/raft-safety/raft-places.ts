@@ -2,6 +2,9 @@
  * How far every member's Raft log is known to go, this node's own included: kept in node.db, which neither the loss of the etcd
  * folder nor the restore of another member's machine takes back.
  */
+
+import { optionalNodeText } from '@holdfast/api/contract/node-text-schema'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type Database from 'better-sqlite3'
 import * as z from 'zod'
 import type { Membership } from '../../data/membership.ts'
@@ -9,6 +12,7 @@ import { NodeValues } from '../../data/node-values.ts'
 import type { EtcdLogOptions } from '../../log/etcd/etcd-log-options.ts'
 import type { HeardReport } from '../../log/etcd/node-reports.ts'
 import type { Clock } from '../../platform/clock.ts'
+import { wording } from '../../platform/texts.ts'
 
 /** Row of node_setting. */
 const key = 'cluster.raft'
@@ -25,6 +29,7 @@ const noteSchema = z.object({
   places: z.record(z.string(), rememberedSchema),
   /** Why this node must not take part under its present id; null: it may. */
   loss: z.string().nullable(),
+  lossText: optionalNodeText,
   /** Whether the state has to come from another member, since this one joined again. */
   stateless: z.boolean(),
 })
@@ -44,8 +49,9 @@ export class RaftPlaces {
     this.#note = noteSchema.safeParse(this.#values.read(key)?.value).data ?? nothing
   }
 
-  get loss(): string | null {
-    return this.#note.loss
+  get loss(): Text | null {
+    const { loss, lossText } = this.#note
+    return loss && (lossText ?? loss)
   }
 
   get stateless(): boolean {
@@ -87,8 +93,9 @@ export class RaftPlaces {
   }
 
   /** From now on, also after a restart, this node does not take part under its present id. */
-  lost(loss: string): void {
-    this.#note = { ...this.#note, loss }
+  lost(loss: Text): void {
+    const { message, text } = wording(loss)
+    this.#note = { ...this.#note, loss: message, lossText: text }
     this.#write()
   }
 

@@ -2,6 +2,8 @@
  * Members of a Raft cluster in one thread, without time and network, driven by a seed: they write, elect, stop, lose their log
  * folder or are set back to an earlier state with all that they had written down, and start by `decideStart`.
  */
+
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { randomFrom } from '../../state/simulation-fixture.ts'
 import {
   comparable,
@@ -279,7 +281,7 @@ export class RaftSimulation {
     disk.found ??= forgottenOf(facts)
     const { start, loss } = decideStart(facts)
     if (loss !== null && member.loss === null) this.found += 1
-    member.loss = loss
+    member.loss = loss && inEnglish(loss)
     if (start === 'start') {
       member.runs = true
       disk.log ??= []

@@ -3,6 +3,9 @@
  * one that lost a part of its log can help to elect a leader that lacks acknowledged entries, and they are gone without a word.
  * So a member with evidence of a loss never takes part under its old id; it becomes a new one that first learns.
  */
+
+import { msg } from '@holdfast/api/contract/node-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { TermPlace } from '../../log/etcd/raft-log.ts'
 
 /** How far the log of a member was once known to go. */
@@ -48,7 +51,7 @@ export interface StartFacts {
   /** An operator has decided that this node continues alone. */
   decided: boolean
   /** A loss that was found before and is not repaired yet. */
-  found: string | null
+  found: Text | null
   log: OwnLog | null
   /** What this node wrote down beside its log; null: nothing, as before its first start. */
   noted: RaftPlace | null
@@ -76,7 +79,7 @@ const starts: Record<Evidence, Record<Others, Start>> = {
   lost: { write: 'rejoin', enough: 'ask', few: 'ask' },
 }
 
-export function decideStart(facts: StartFacts): { start: Start; loss: string | null } {
+export function decideStart(facts: StartFacts): { start: Start; loss: Text | null } {
   if (facts.decided) return { start: 'start', loss: null }
   const loss = lossOf(facts)
   const start = starts[loss === null ? 'none' : 'lost'][othersOf(facts)]
@@ -96,24 +99,24 @@ function othersOf({ witnesses, members, patient }: StartFacts): Others {
 }
 
 /** Evidence that this node's Raft log lacks what it once had, in one line; null: there is none. */
-export function lossOf(facts: StartFacts): string | null {
+export function lossOf(facts: StartFacts): Text | null {
   const { found, log } = facts
   return found ?? forgottenOf(facts) ?? (log && conflictOf(log, facts))
 }
 
 /** Evidence that stays, also when the member that gave it is gone again. */
-export function forgottenOf({ log, noted, tookPart, witnesses }: StartFacts): string | null {
+export function forgottenOf({ log, noted, tookPart, witnesses }: StartFacts): Text | null {
   if (log === null) {
-    if (noted === null ? tookPart : noted.index > 0) return 'its Raft log is gone'
+    if (noted === null ? tookPart : noted.index > 0) return msg`its Raft log is gone`
     const by = witnesses.find(({ heard }) => heard !== null && heard.index > 0 && isSame(heard, noted))
-    return by === undefined ? null : `its Raft log is gone, but ${by.name} saw that it had one`
+    return by === undefined ? null : msg`its Raft log is gone, but ${by.name} saw that it had one`
   }
-  if (noted !== null && noted.memberId !== log.memberId) return 'its Raft log belongs to a previous member'
+  if (noted !== null && noted.memberId !== log.memberId) return msg`its Raft log belongs to a previous member`
   if (noted !== null && noted.index > log.index)
-    return `its Raft log ends at entry ${log.index}, but previously reached ${noted.index}`
+    return msg`its Raft log ends at entry ${log.index}, but previously reached ${noted.index}`
   const by = witnesses.find(({ heard }) => heard?.memberId === log.memberId && heard.index > log.index)
   if (by?.heard)
-    return `its Raft log ends at entry ${log.index}, but ${by.name} saw it reach ${by.heard.index}`
+    return msg`its Raft log ends at entry ${log.index}, but ${by.name} saw it reach ${by.heard.index}`
   return null
 }
 
@@ -121,7 +124,7 @@ const isSame = (heard: RaftPlace, noted: RaftPlace | null) =>
   noted === null || heard.memberId === noted.memberId
 
 /** Two members have confirmed different entries at one place: one of them was left out by a majority that had forgotten. */
-function conflictOf(log: OwnLog, { witnesses, members, runs }: StartFacts): string | null {
+function conflictOf(log: OwnLog, { witnesses, members, runs }: StartFacts): Text | null {
   const others = witnesses.filter((witness) => conflict(log, witness))
   const [other] = others
   if (other === undefined) return null
@@ -130,7 +133,7 @@ function conflictOf(log: OwnLog, { witnesses, members, runs }: StartFacts): stri
   const isOdd =
     others.length > members / 2 ||
     (!runs && (others.some(({ writes }) => writes) || agreeing.length + 1 <= members / 2))
-  return isOdd ? `its committed entries conflict with those of ${other.name}` : null
+  return isOdd ? msg`its committed entries conflict with those of ${other.name}` : null
 }
 
 /**

@@ -7,6 +7,8 @@
  * 2 This node then takes no changes, and can still be read. A person decides which of the two is right.
  * 3 It takes changes again when the member that said so is removed here, or when this node itself is of that generation.
  */
+
+import { inEnglish, msg } from '@holdfast/api/contract/node-text'
 import * as z from 'zod'
 import type { Holds } from '../../data/holds.ts'
 import { generationCount } from '../../data/membership.ts'
@@ -51,8 +53,8 @@ export class LaterGeneration {
     if (!isLater || name === null || nodeId === this.#doubted || this.#claim !== null) return false
     this.#claim = { nodeId, generation }
     values.note(key, this.#claim)
-    const reason = `${name} reports that the cluster was recovered without this node, so writes here would be lost. Stop this node and join it again (holdfast cluster join); messages that only it holds return to their senders as undelivered. If ${name} was recovered by mistake, run holdfast cluster remove ${name} here.`
-    logger.error({ nodeId, generation }, reason)
+    const reason = msg`${name} reports that the cluster was recovered without this node, so writes here would be lost. Stop this node and join it again (holdfast cluster join); messages that only it holds return to their senders as undelivered. If ${name} was recovered by mistake, run holdfast cluster remove ${name} here.`
+    logger.error({ nodeId, generation }, inEnglish(reason))
     holds.set(hold, reason)
     return true
   }

@@ -1,5 +1,7 @@
 /** Continuing with one survivor after quorum was lost for good. */
 import type { RecoveryPlan } from '@holdfast/api/contract/cluster'
+import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
+import { withTexts } from '@holdfast/api/contract/text-fields'
 import * as z from 'zod'
 import type { Authority } from '../../data/authority.ts'
 import type { KnownPeer } from '../../data/membership.ts'
@@ -50,7 +52,7 @@ export async function recoveryPlan(core: Authority, cluster: ClusterNode): Promi
   const knownLoss = Math.max(0, ...others.map((o) => o.index - log.index))
   const lost = others.filter((o) => !o.reachable).length
   const whyNot = log.writable
-    ? 'The cluster has a quorum; no recovery is needed.'
+    ? msg`The cluster has a quorum; no recovery is needed.`
     : (cluster.unfitBecause ?? whyNotHere(own, others))
   return {
     facility: core.directory.settings.get('facility'),
@@ -58,10 +60,12 @@ export async function recoveryPlan(core: Authority, cluster: ClusterNode): Promi
     survivors: [own, ...others],
     knownLoss,
     possible: whyNot === null,
-    reason:
-      whyNot ??
-      `This node has the newest reachable state; ${lost} of ${others.length + 1} nodes are unreachable.`,
-    warning: warningOf(knownLoss, lost),
+    ...withTexts({
+      reason:
+        whyNot ??
+        msg`This node has the newest reachable state; ${lost} of ${others.length + 1} nodes are unreachable.`,
+      warning: warningOf(knownLoss, lost),
+    }),
   }
 }
 
@@ -81,28 +85,31 @@ type Survivor = Pick<RecoveryPlan['survivors'][number], 'name' | 'index' | 'reac
 export function whyNotHere(
   own: Pick<Survivor, 'index' | 'loss'>,
   others: readonly Survivor[],
-): string | null {
+): NodeText | null {
   const there = others.filter((other) => other.reachable)
   const furthest = there.toSorted((a, b) => b.index - a.index)[0]
   if (furthest !== undefined && furthest.index > own.index)
-    return `${furthest.name} has a newer entry (${furthest.index}; this node has ${own.index}); recover on that node.`
+    return msg`${furthest.name} has a newer entry (${furthest.index}; this node has ${own.index}); recover on that node.`
   const size = others.length + 1
   const voting = there.filter(({ loss }) => loss === null)
   const votes = voting.length + (own.loss === null ? 1 : 0)
   if (votes > size / 2)
-    return `${votes} of ${size} nodes are reachable, which is a quorum: they resume automatically once they have elected a leader. If ${voting.map(({ name }) => name).join(', ')} can no longer participate, stop it and try again.`
+    return msg`${votes} of ${size} nodes are reachable, which is a quorum: they resume automatically once they have elected a leader. If ${voting.map(({ name }) => name).join(', ')} can no longer participate, stop it and try again.`
   return null
 }
 
-function warningOf(knownLoss: number, lost: number): string {
+function warningOf(knownLoss: number, lost: number): NodeText {
   const known =
     knownLoss > 0
-      ? `${knownLoss} entries that another node held will be lost. `
-      : 'No known entry is missing on this node. '
-  const missing = lost === 1 ? 'missing node' : `${lost} missing nodes`
+      ? msg`${knownLoss} entries that another node held will be lost.`
+      : msg`No known entry is missing on this node.`
   const unheard =
-    lost === 0
-      ? ''
-      : `Writes that only the ${missing} acknowledged in the last second before the failure will also be lost. `
-  return `${known}${unheard}Keep the lost nodes off: if this node is down, 2 of them could accept messages on their own. Those messages return to their senders as undelivered when the nodes rejoin.`
+    lost === 1
+      ? msg`Writes that only the missing node acknowledged in the last second before the failure will also be lost.`
+      : msg`Writes that only the ${lost} missing nodes acknowledged in the last second before the failure will also be lost.`
+  return joinTexts([
+    known,
+    ...(lost === 0 ? [] : [unheard]),
+    msg`Keep the lost nodes off: if this node is down, 2 of them could accept messages on their own. Those messages return to their senders as undelivered when the nodes rejoin.`,
+  ])
 }

@@ -1,5 +1,6 @@
 import type { CarriedOut } from '@holdfast/api/contract/cluster'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import * as z from 'zod'
 import { peerBounds } from '../../peer/bounds.ts'
 import type { PeerAddress, PeerClient } from '../../peer/peer-client.ts'
@@ -29,7 +30,7 @@ interface Cluster {
   peers(): readonly PeerAddress[]
   leader(): NodeRecord | null
   clientOf(member: PeerAddress): PeerClient
-  log: { reason: string | null }
+  log: { reason: Text | null }
 }
 
 type AnyCall<I, R> = NodeCall<I, R, 'node' | 'member' | 'leader'>
@@ -86,7 +87,7 @@ export class NodeCalls {
     call: NodeCall<I, R, 'leader'>,
     input: NoInfer<I>,
   ): Promise<{ result: R; by: CarriedOut }> {
-    const noQuorum = (message: string) => new HoldfastError('no-quorum', message, { retryAfterMs: 1000 })
+    const noQuorum = (message: Text) => new HoldfastError('no-quorum', message, { retryAfterMs: 1000 })
     const leader = this.#cluster?.leader()
     if (!leader)
       throw noQuorum(this.#cluster?.log.reason ?? 'The cluster has no leader now; try again in a moment.')

@@ -1,3 +1,5 @@
+import { inEnglish, msg, type NodeText } from '@holdfast/api/contract/node-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Clock } from '../../platform/clock.ts'
 import type { ThreadCalls } from '../../platform/thread-calls.ts'
 import type { EdgeThreadCalls } from '../edge-thread-calls.ts'
@@ -11,7 +13,7 @@ export interface LinkState {
   /** Number of queued entries. */
   waiting: number
   /** The reason why the core rejects this edge node, which is then read-only. */
-  refused: string | null
+  refused: Text | null
   signInUntil: number
 }
 
@@ -23,7 +25,7 @@ export class LinkStatus {
   readonly #clock: Clock
   #isLive = false
   #since: number | null = null
-  #refused: string | null = null
+  #refused: Text | null = null
   #connectionNo = 0
 
   constructor(store: Store, clock: Clock) {
@@ -37,7 +39,7 @@ export class LinkStatus {
     return this.#since
   }
 
-  get refused(): string | null {
+  get refused(): Text | null {
     return this.#refused
   }
 
@@ -67,15 +69,17 @@ export class LinkStatus {
   /** Returns whether the reason is new. */
   refuse(reason: string): boolean {
     return this.#setRefused(
-      `The core no longer accepts messages from this site: ${reason}. Use another node; an administrator can send the queued messages to the core by courier.`,
+      msg`The core no longer accepts messages from this site: ${reason}. Use another node; an administrator can send the queued messages to the core by courier.`,
     )
   }
 
   /** The rejection is stored, because the core may be unreachable after a restart. */
-  #setRefused(refused: string | null): boolean {
-    if (this.#refused === refused) return false
+  #setRefused(refused: NodeText | null): boolean {
+    const english = refused && inEnglish(refused)
+    const isNew = english !== (this.#refused && inEnglish(this.#refused))
     this.#refused = refused
-    void this.#store.ask('refuse', refused).catch(() => {})
+    if (!isNew) return false
+    void this.#store.ask('refuse', english).catch(() => {})
     return true
   }
 }

@@ -5,6 +5,7 @@ import { shares } from '@holdfast/api/contract/budgets'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { errorFrame, errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import { closeCodes, type ServerFrame } from '@holdfast/api/contract/frames'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { type WebSocket, WebSocketServer } from 'ws'
 import { edgePath } from '../../edge/link/protocol.ts'
 import { guardSocket } from '../../platform/socket-guard.ts'
@@ -112,7 +113,7 @@ export class Upgrades {
       // The gateway says by itself why it lets nobody in: a browser shows no page the answer to a refused upgrade.
       this.#clients.handleUpgrade(request, socket, head, safely(this.#acceptClient))
     } else if (closed !== null) {
-      answerRaw(socket, 503, closed)
+      answerRaw(socket, 503, inEnglish(closed))
     } else {
       void this.#upgradeTrpc(request, socket, head)
     }

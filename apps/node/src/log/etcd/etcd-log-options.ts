@@ -1,3 +1,4 @@
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
 import type { FacilityTime } from '../facility-time.ts'
@@ -30,14 +31,14 @@ export interface EtcdLogOptions {
   time: FacilityTime
   logger: Logger
   /** Why this node takes no changes although the cluster might, in one line; null: it does. */
-  held: () => string | null
+  held: () => Text | null
   /** What is known about why the others cannot be reached, a sentence; null: nothing. */
-  lost: () => string | null
+  lost: () => Text | null
   onFailure: (code: 'disk-full' | 'internal', message: string) => void
   /** Told once when the state cannot be brought up to date by the log, and has to come from another node. */
   onRestoreNeeded: (reason: string) => void
   /** Told when the cluster begins or ends to take changes. */
-  onWritable: (writable: boolean, reason: string | null) => void
+  onWritable: (writable: boolean, reason: Text | null) => void
   /** Told why etcd ended by itself; it starts again. */
   onEtcdEnd?: (why: string) => void
   /** Called with each node's report about itself. */

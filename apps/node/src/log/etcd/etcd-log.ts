@@ -1,4 +1,6 @@
 import { performance } from 'node:perf_hooks'
+import { inEnglish, msg } from '@holdfast/api/contract/node-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import { Job } from '../../platform/jobs/job.ts'
 import type { LogPosition } from '../../state/sequencer.ts'
 import type { Commit, Log, Settle } from '../log.ts'
@@ -58,7 +60,7 @@ export class EtcdLog implements Log {
   private readonly probe: EtcdProbe
   readonly flushTimes: FlushTimes
   private readonly links: HangingLinks
-  private blocked: string | null = 'The node has just started.'
+  private blocked: Text | null = msg`The node has just started.`
   private hasTakenPart = false
   /** Until then etcd may be away, because this node restarts it. */
   private pausedUntilMs = 0
@@ -166,7 +168,7 @@ export class EtcdLog implements Log {
   }
 
   /** One line when it is not writable. */
-  get reason(): string | null {
+  get reason(): Text | null {
     return this.blocked
   }
 
@@ -248,7 +250,7 @@ export class EtcdLog implements Log {
   }
 
   /** Says why it does not take part yet. */
-  wait(reason: string): void {
+  wait(reason: Text): void {
     if (!this.restoreAsked) this.block(reason)
   }
 
@@ -297,11 +299,11 @@ export class EtcdLog implements Log {
   }
 
   /** Stops taking part; its etcd votes for at most `votesMs` more. The state can still be read. */
-  async retire(reason: string, votesMs: number): Promise<void> {
+  async retire(reason: Text, votesMs: number): Promise<void> {
     this.isRetired = true
     this.restoreAsked = true
     this.unfollow()
-    this.waiters.end(reason)
+    this.waiters.end(inEnglish(reason))
     this.block(reason)
     this.proposals.stop()
     for (const timer of this.timers) clearTimeout(timer)
@@ -447,13 +449,13 @@ export class EtcdLog implements Log {
     this.restoreAsked = true
     this.unfollow()
     if (this.ownState === 'online') this.ownState = 'restoring'
-    const restoring = `This node is copying its state from another node: ${reason}`
-    this.waiters.end(restoring)
+    const restoring = msg`This node is copying its state from another node: ${reason}`
+    this.waiters.end(inEnglish(restoring))
     this.block(restoring)
     this.o.onRestoreNeeded(reason)
   }
 
-  private whyNot(): string | null {
+  private whyNot(): Text | null {
     const { latest } = this.probe
     const situation = {
       leader: latest === null ? undefined : latest.leader,
@@ -466,7 +468,7 @@ export class EtcdLog implements Log {
     return this.o.held() ?? whyReadOnly(situation)
   }
 
-  private block(reason: string | null): void {
+  private block(reason: Text | null): void {
     if (reason === null && !this.isEnding) this.pausedUntilMs = 0
     else if (this.o.held() === null && this.o.clock.monotonic() < this.pausedUntilMs) return
     const before = this.blocked

@@ -1,3 +1,6 @@
+import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
+
 /** If a batch is under way for this long, the cluster cannot write. */
 const stuckMs = 5000
 
@@ -13,30 +16,30 @@ export interface Situation {
   /** How long the oldest batch has been on its way. */
   oldestMs: number
   /** What else is known about why the others cannot be reached, a sentence; null: nothing. */
-  lost: string | null
+  lost: Text | null
 }
 
 /** Why a member takes no changes, for everybody who uses it; null: it does. What is technical stands in alerts and logs. */
-export function whyReadOnly(now: Situation): string | null {
+export function whyReadOnly(now: Situation): NodeText | null {
   const cause = causeOf(now)
-  return cause === null
-    ? null
-    : `${cause} For now you can read, but not send or change anything. New alarms may not reach you, and none can be acknowledged.`
+  return cause && joinTexts([cause, readOnlyAdvice])
 }
 
-function causeOf({ leader, fails, hasEpoch, hasTakenPart, oldestMs, lost }: Situation): string | null {
-  const stale = hasTakenPart
-    ? ''
-    : ' It has not synchronised since it started, so its data may be out of date.'
-  const more = `${stale}${lost === null ? '' : ` ${lost}`}`
+export const readOnlyAdvice = msg`For now you can read, but not send or change anything. New alarms may not reach you, and none can be acknowledged.`
+
+function causeOf({ leader, fails, hasEpoch, hasTakenPart, oldestMs, lost }: Situation): NodeText | null {
+  const details = [
+    ...(hasTakenPart ? [] : [msg`It has not synchronised since it started, so its data may be out of date.`]),
+    ...(lost === null ? [] : [lost]),
+  ]
   // An etcd that starts without a majority does not answer either.
   if (leader === undefined)
     return fails
-      ? 'This node is disconnected from the cluster because its etcd is not running; tell an administrator.'
-      : `This node is disconnected from the cluster.${more}`
-  if (leader === null) return `This node cannot reach the other nodes.${more}`
-  if (!hasEpoch) return 'This node is still connecting to the cluster.'
+      ? msg`This node is disconnected from the cluster because its etcd is not running; tell an administrator.`
+      : joinTexts([msg`This node is disconnected from the cluster.`, ...details])
+  if (leader === null) return joinTexts([msg`This node cannot reach the other nodes.`, ...details])
+  if (!hasEpoch) return msg`This node is still connecting to the cluster.`
   if (oldestMs > stuckMs)
-    return `The cluster has not committed a change for ${Math.round(oldestMs / 1000)} s.`
+    return msg`The cluster has not committed a change for ${Math.round(oldestMs / 1000)} s.`
   return null
 }

@@ -1,4 +1,5 @@
 import type { CertificateView } from '@holdfast/api/contract/certificate'
+import type { NodeText } from '@holdfast/api/contract/node-text'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import {
   type AcmeState,
@@ -71,9 +72,12 @@ const order: Scoped<{ acme: Omit<AcmeState, 'isPending' | 'error' | 'omittedName
   })
 }
 
-const orderFailed: Scoped<{ acmeId: string; error: string }> = (applying, { scope, acmeId, error }) => {
+const orderFailed: Scoped<{ acmeId: string; error: string; errorText?: NodeText | undefined }> = (
+  applying,
+  { scope, acmeId, error, errorText },
+) => {
   const { acme } = siteCertificateOf(applying.directory, scope)
-  if (acme?.id === acmeId) update(applying, scope, { acme: { ...acme, error } })
+  if (acme?.id === acmeId) update(applying, scope, { acme: { ...acme, error, errorText } })
 }
 
 const remove: Scoped<{ requestOnly: boolean }> = (applying, { scope, requestOnly }, actor) => {

@@ -6,6 +6,8 @@ import {
   ldapSyncChangeKinds,
   ldapSyncHold,
 } from '@holdfast/api/contract/ldap-sync'
+import type { NodeText } from '@holdfast/api/contract/node-text'
+import { optionalNodeText } from '@holdfast/api/contract/node-text-schema'
 import * as z from 'zod'
 
 const counts = z.record(z.enum(ldapSyncChangeKinds), z.int())
@@ -15,7 +17,9 @@ export const ldapSyncSchema = z.object({
   attemptedAt: z.number().nullable(),
   last: z.object({ at: z.number(), durationMs: z.number(), directoryUsers: z.int(), counts }).nullable(),
   hold: ldapSyncHold.extend({ since: z.number() }).nullable(),
-  failure: z.object({ message: z.string(), since: z.number(), count: z.int() }).nullable(),
+  failure: z
+    .object({ message: z.string(), text: optionalNodeText, since: z.number(), count: z.int() })
+    .nullable(),
 })
 export type LdapSyncState = z.infer<typeof ldapSyncSchema>
 
@@ -29,7 +33,7 @@ export type LdapSyncAttempt =
       isConfirmed: boolean
     }
   | { outcome: 'held'; hold: LdapSyncHold }
-  | { outcome: 'failed'; message: string }
+  | { outcome: 'failed'; message: string; text?: NodeText | undefined }
 
 export const neverSynced: LdapSyncState = { attemptedAt: null, last: null, hold: null, failure: null }
 
@@ -48,7 +52,12 @@ export function afterAttempt(state: LdapSyncState, attempt: LdapSyncAttempt, at:
       }
     case 'failed': {
       const { since = at, count = 0 } = state.failure ?? {}
-      return { ...state, attemptedAt: at, failure: { message: attempt.message, since, count: count + 1 } }
+      const { message, text } = attempt
+      return {
+        ...state,
+        attemptedAt: at,
+        failure: { message, ...(text && { text }), since, count: count + 1 },
+      }
     }
   }
 }

@@ -1,4 +1,5 @@
 import { type HeartbeatView, heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Listeners } from '../../../data/changes.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
@@ -34,7 +35,7 @@ export type HeartbeatsOptions = WatchTableOptions &
   FaultSource & {
     standing: Pick<Standing, 'home' | 'readOnly'>
     /** The reason why clients are refused; null: they are served. */
-    closed: () => string | null
+    closed: () => Text | null
   }
 
 export const faultOf = (program: PersonRecord, channel: ChannelRecord, key: string): NodeFault => ({

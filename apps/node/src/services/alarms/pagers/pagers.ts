@@ -1,6 +1,7 @@
 import { approvalCode } from '@holdfast/api/contract/approval-code'
 import type { Caller, Origin } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import {
   type AddedPager,
   type PagerAdd,
@@ -102,12 +103,12 @@ class PagersService implements PagersApi {
     if (device.status === 'pending')
       throw new HoldfastError(
         'conflict',
-        `The pager ${device.name} awaits approval. Give an administrator its approval code ${approvalCode(device.thumbprint)}.`,
+        msg`The pager ${device.name} awaits approval. Give an administrator its approval code ${approvalCode(device.thumbprint)}.`,
       )
     if (presence.ofDevice(device) === 'offline')
       throw new HoldfastError(
         'conflict',
-        `The pager ${device.name} is not connected. Check the subscription in the ntfy app and the phone’s network.`,
+        msg`The pager ${device.name} is not connected. Check the subscription in the ntfy app and the phone’s network.`,
       )
     // An edge node answers this call only during an outage.
     if (home !== null) pagers.ring(id)
@@ -148,14 +149,14 @@ class PagersService implements PagersApi {
   #own(id: string, caller: Caller): DeviceRecord {
     const device = this.#o.directory.devices.get(id)
     if (device !== undefined && this.#isOwn(device, caller)) return device
-    throw new HoldfastError('not-found', 'You have no such pager.')
+    throw new HoldfastError('not-found', msg`You have no such pager.`)
   }
 }
 
 /** An edge node forwards the Host header unchanged, so a call at a site yields that site's address. */
 function serverOf(directory: Directory, { host = '' }: Origin): string {
   const server = URL.parse(`https://${host}`)
-  if (server === null) throw new HoldfastError('bad-request', 'The request has no valid Host header.')
+  if (server === null) throw new HoldfastError('bad-request', msg`The request has no valid Host header.`)
   server.hostname = sharedAddressInsteadOf(directory, host) ?? server.hostname
   return server.origin
 }

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto'
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
-import { bodyFields } from '@holdfast/api/contract/node-text'
+import { bodyFields, msg } from '@holdfast/api/contract/node-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Standing } from '../../../data/standing.ts'
 import type { Log } from '../../../log/log.ts'
 import type { Proposer } from '../../../log/proposer.ts'
@@ -63,7 +64,7 @@ interface Attempt {
 interface Pass {
   plan: EscalationPlan
   /** The reason why this node cannot write. */
-  outage: string | null
+  outage: Text | null
   expired: string[]
   error?: HoldfastError
 }
@@ -120,7 +121,7 @@ export class Escalator {
       const nextMs = (steps[due]?.afterMs ?? Infinity) - ages.ageMs(timer, due)
       waitMs = Math.min(waitMs, due === 0 ? ages.remainingMs(timer, alarm.ack.withinMs) : nextMs)
       if (outage !== null && due > postedStep) {
-        pass.error ??= new HoldfastError('read-only', `An escalation is waiting. ${outage}`)
+        pass.error ??= new HoldfastError('read-only', msg`An escalation is waiting. ${outage}`)
         waitMs = 0
       }
       // Every target of every due step is checked, because the node that began it may have failed, or be a site that lacks some channels.

@@ -1,6 +1,7 @@
 /** The format, limits and errors of a call between nodes; the same on the peer link and on an edge link. */
 import { isErrorCode } from '@holdfast/api/client/errors'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
+import { nodeTextFor, optionalNodeText } from '@holdfast/api/contract/node-text-schema'
 import * as z from 'zod'
 import type { NodeRef } from '../../../data/calls/node-calls.ts'
 import type { Logger } from '../../../platform/logger.ts'
@@ -28,6 +29,7 @@ const replySchema = z.object({
     .object({
       code: z.string().max(40),
       message: z.string().max(callLimits.messageLength),
+      text: optionalNodeText,
       retryAfterMs: z.number().min(0).nullable(),
     })
     .optional(),
@@ -50,8 +52,15 @@ export async function replyTo(work: () => Promise<unknown>, logger: Pick<Logger,
     demandSize(value, 'result')
     return { value }
   } catch (error) {
-    const { code, message, retryAfterMs } = publicError(error, logger)
-    return { error: { code, message: message.slice(0, callLimits.messageLength), retryAfterMs } }
+    const { code, message, text, retryAfterMs } = publicError(error, logger)
+    return {
+      error: {
+        code,
+        message: message.slice(0, callLimits.messageLength),
+        retryAfterMs,
+        ...(text && message.length <= callLimits.messageLength && { text }),
+      },
+    }
   }
 }
 
@@ -73,10 +82,10 @@ export function valueIn(reply: unknown, node: NodeRef): unknown {
   const { value, error } = parsed.data
   if (error === undefined) return value
   const code = isErrorCode(error.code) ? error.code : 'internal'
-  const { message, retryAfterMs } = error
+  const { message, text, retryAfterMs } = error
   throw new HoldfastError(
     [401, 403].includes(errorStatus[code]) ? 'forbidden' : code,
-    message,
+    nodeTextFor(message, text) ?? message,
     retryAfterMs === null ? {} : { retryAfterMs },
   )
 }

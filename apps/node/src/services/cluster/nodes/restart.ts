@@ -1,7 +1,10 @@
 import type { Caller } from '@holdfast/api/contract/calls'
-import { HoldfastError } from '@holdfast/api/contract/errors'
+import { HoldfastError, textOfError } from '@holdfast/api/contract/errors'
+import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { NodesApi, NodeTarget, RestartInput, RestartPlan } from '@holdfast/api/contract/nodes'
 import { quorumOf } from '@holdfast/api/contract/quorum'
+import { textOf, withTexts } from '@holdfast/api/contract/text-fields'
+import { optionalTexts } from '@holdfast/api/contract/texts-schema'
 import * as z from 'zod'
 import { ConfigError } from '../../../config/errors.ts'
 import { nodeCall, noInput, noResult } from '../../../data/calls/definition.ts'
@@ -30,7 +33,11 @@ export interface Restartable {
   checkSettings?: () => Promise<unknown>
 }
 
-const planSchema = z.object({ startedAt: z.number(), warning: z.string().max(500).nullable() })
+const planSchema = z.object({
+  startedAt: z.number(),
+  warning: z.string().max(500).nullable(),
+  texts: optionalTexts,
+})
 const planCall = nodeCall('restart.plan', noInput, planSchema)
 const restartCall = nodeCall('restart', noInput, noResult)
 
@@ -45,7 +52,7 @@ export class NodeRestart implements Part, NodesApi {
     const startedAt = Date.now()
     options.nodeCalls.handle(planCall, async () => {
       await checkSettings?.().catch(refuseInvalidSettings)
-      return { startedAt, warning: quorumWarning(options.standing.voters()) }
+      return { startedAt, ...withTexts({ warning: quorumWarning(options.standing.voters()) }) }
     })
     options.nodeCalls.handle(restartCall, () => restart('an administrator requested a restart'))
   }
@@ -65,7 +72,10 @@ export class NodeRestart implements Part, NodesApi {
     const node = this.#o.nodeCalls.find(target.node)
     const plan = await this.restartPlan({ node: node.id })
     if (plan.warning !== null && !force)
-      throw new HoldfastError('conflict', `${plan.warning} Use --force to restart ${node.name} anyway.`)
+      throw new HoldfastError(
+        'conflict',
+        msg`${textOf(plan, 'warning') ?? ''} Use --force to restart ${node.name} anyway.`,
+      )
     try {
       await this.#audit(node, force, caller)
     } catch (error) {
@@ -94,18 +104,18 @@ export class NodeRestart implements Part, NodesApi {
 }
 
 /** The effect of a voter's restart on its cluster; null: the others keep the quorum, or there are none. */
-export function quorumWarning(cluster: { voters: number; healthy: number } | null): string | null {
+export function quorumWarning(cluster: { voters: number; healthy: number } | null): NodeText | null {
   if (cluster === null || cluster.voters < 2) return null
   const { voters, healthy } = cluster
   const quorum = quorumOf(voters)
   if (healthy > quorum) return null
-  const count = `${healthy} of ${voters} voting nodes are online, and the quorum is ${quorum}.`
+  const count = msg`${healthy} of ${voters} voting nodes are online, and the quorum is ${quorum}.`
   return healthy === quorum
-    ? `${count} The cluster is read-only while this node restarts.`
-    : `${count} Without a quorum, the restart cannot be recorded in the audit log.`
+    ? joinTexts([count, msg`The cluster is read-only while this node restarts.`])
+    : joinTexts([count, msg`Without a quorum, the restart cannot be recorded in the audit log.`])
 }
 
 function refuseInvalidSettings(error: unknown): never {
   if (!(error instanceof ConfigError)) throw error
-  throw new HoldfastError('conflict', `The node would not start again. ${error.message}`)
+  throw new HoldfastError('conflict', msg`The node would not start again. ${textOfError(error)}`)
 }

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { formatSharedAddress, type SharedAddress } from '@holdfast/api/contract/shared-address'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Config } from '../../../config/config.ts'
 import type { Parts } from '../../../data/part.ts'
 import { heldSharedAddress, ownInterfaces } from '../../../platform/addresses.ts'
@@ -26,7 +27,7 @@ export interface ParticipantOptions {
   config: Pick<Config, 'host' | 'raftElectionMs'>
   keepalived: Keepalived
   parts: Pick<Parts, 'status' | 'tell'>
-  closed: () => string | null
+  closed: () => Text | null
   httpsPort: () => number
   /** Null: no other candidate is heard. */
   isOtherWritable: () => boolean | null

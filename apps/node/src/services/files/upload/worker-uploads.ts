@@ -13,6 +13,7 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { type ErrorCode, errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
+import { optionalNodeText } from '@holdfast/api/contract/node-text-schema'
 import * as z from 'zod'
 import type { Authority } from '../../../data/authority.ts'
 import type { Part } from '../../../data/part.ts'
@@ -36,7 +37,13 @@ type Result<T extends keyof Uploads> = Awaited<ReturnType<Uploads[T]>>
 const requestSchema = z.custom<Request>()
 const replySchema = z.object({
   result: z.unknown().optional(),
-  error: z.object({ code: z.enum(Object.keys(errorStatus) as ErrorCode[]), message: z.string() }).optional(),
+  error: z
+    .object({
+      code: z.enum(Object.keys(errorStatus) as ErrorCode[]),
+      message: z.string(),
+      text: optionalNodeText,
+    })
+    .optional(),
 })
 
 const socketOf = (dataDir: string): string => join(socketFolder(dataDir), 'upload.sock')
@@ -54,7 +61,7 @@ export function workerUploads(dataDir: string): Uploads {
     if (content.errored) throw content.errored
     if (reply === null)
       throw new HoldfastError('busy', 'The worker process for the files service does not answer.')
-    if (reply.error) throw new HoldfastError(reply.error.code, reply.error.message)
+    if (reply.error) throw new HoldfastError(reply.error.code, reply.error.text ?? reply.error.message)
     return reply.result as Result<R['t']>
   }
   return {
@@ -78,7 +85,8 @@ export function workerUploadsPart(
     const reply = await serve(call, uploads).then(
       (result) => ({ result }),
       (err: unknown) => {
-        if (err instanceof HoldfastError) return { error: { code: err.code, message: err.message } }
+        if (err instanceof HoldfastError)
+          return { error: { code: err.code, message: err.message, text: err.text } }
         logger.error({ err }, 'an upload from the main process failed')
         return {
           error: { code: 'busy', message: 'The files service failed. Check the log of its worker process.' },

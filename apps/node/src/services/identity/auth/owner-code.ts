@@ -3,6 +3,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { OwnerCodeInput } from '@holdfast/api/contract/local'
 import { findByName } from '@holdfast/api/contract/name-text'
+import { inEnglish, joinTexts, msg } from '@holdfast/api/contract/node-text'
 import type { Services } from '@holdfast/api/contract/services'
 import type { Authority } from '../../../data/authority.ts'
 import { keptFor } from '../../../data/incidents.ts'
@@ -35,14 +36,14 @@ export async function newOwnerCode(core: Core, name?: string): Promise<{ owner: 
     personId: owner.id,
     codeHashes: [code.hash],
   })
-  const message = `Someone with access to the machine of ${nodeName} created a new recovery code for the owner ${owner.name}.`
+  const message = msg`Someone with access to the machine of ${nodeName} created a new recovery code for the owner ${owner.name}.`
   incidents.report({
     level: 'warning',
     code: 'owner-code',
-    message: `${message} If this is unexpected, check who can access that machine.`,
+    message: joinTexts([message, msg`If this is unexpected, check who can access that machine.`]),
     keepMs: keptFor.week,
   })
-  logger.warn({ owner: owner.name }, message)
+  logger.warn({ owner: owner.name }, inEnglish(message))
   return { owner: owner.name, code: code.code }
 }
 

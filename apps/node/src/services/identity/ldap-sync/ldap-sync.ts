@@ -19,6 +19,7 @@ import type { Authority } from '../../../data/authority.ts'
 import type { Standing } from '../../../data/standing.ts'
 import { ReportedError } from '../../../platform/jobs/job.ts'
 import { type Actor, callerActor, systemActor } from '../../../state/commands.ts'
+import { storableText } from '../../../state/feature-gates.ts'
 import { ldapConfigOf } from '../../../state/identities/ldap-settings.ts'
 import {
   type LdapSyncAttempt,
@@ -123,8 +124,10 @@ export class LdapSync implements LdapSyncApi {
     const version = directory.settings.version('ldap.config')
     const isCurrent = () => directory.settings.version('ldap.config') === version
     const plan = await this.#plan({ config: this.#config() }).catch(async (error: unknown) => {
-      if (error instanceof LdapError && isCurrent())
-        await record({ outcome: 'failed', message: error.message.slice(0, maxFailureLength) })
+      if (error instanceof LdapError && isCurrent()) {
+        const message = error.message.slice(0, maxFailureLength)
+        await record({ outcome: 'failed', message, text: storableText(directory, message, error.text) })
+      }
       throw error
     })
     if (!isCurrent())

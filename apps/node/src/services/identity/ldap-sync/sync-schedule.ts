@@ -1,5 +1,6 @@
 /** Derives the time of the next sync and the alerts from the replicated state. */
 import { holdReason, ldapSyncAlerts, ldapSyncLimits } from '@holdfast/api/contract/ldap-sync'
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { LdapSyncState } from '../../../state/identities/ldap-sync-state.ts'
 
@@ -46,7 +47,7 @@ export function updateAlerts(
     alerts.raise(
       'alert',
       ldapSyncAlerts.held,
-      `The directory sync is held because it would ${holdReason(hold)}. An owner must review it on the Directory page, or with: holdfast directory sync --dry-run`,
+      msg`The directory sync is held because it would ${holdReason(hold)}. An owner must review it on the Directory page, or with: holdfast directory sync --dry-run`,
     )
   if (failure === null || failure.count < ldapSyncLimits.alertAfterFailures)
     alerts.clear(ldapSyncAlerts.failing)
@@ -54,6 +55,6 @@ export function updateAlerts(
     alerts.raise(
       'warning',
       ldapSyncAlerts.failing,
-      `The directory sync has failed ${failure.count} times in a row, so disabled and removed users are not suspended. ${failure.message}`,
+      msg`The directory sync has failed ${failure.count} times in a row, so disabled and removed users are not suspended. ${failure.text ?? failure.message}`,
     )
 }

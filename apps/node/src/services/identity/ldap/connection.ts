@@ -10,6 +10,7 @@
  */
 import { connect, type Socket } from 'node:net'
 import { connect as connectTls } from 'node:tls'
+import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import {
   BindRequest,
   ExtendedRequest,
@@ -180,7 +181,7 @@ export class LdapConnection implements Disposable {
     }
     throw ldapError(
       'partial',
-      `${base} has more than ${maxSearchEntries.toLocaleString('en')} matching entries. Choose a narrower base or filter.`,
+      msg`${base} has more than ${maxSearchEntries.toLocaleString('en')} matching entries. Choose a narrower base or filter.`,
     )
   }
 
@@ -222,21 +223,23 @@ export class LdapConnection implements Disposable {
 
   #reader(): (data: Buffer) => void {
     const parser = new MessageParser()
-    const invalid = (reason: string) =>
+    const notLdap = msg`${this.url} sent an answer that is not valid LDAP.`
+    const invalid = (problem: NodeText) =>
       this.#fail(
         this.#phase === 'request'
-          ? ldapError('server', `${this.url} sent an answer that ${reason}. Check the address and the port.`)
+          ? ldapError('server', joinTexts([problem, msg`Check the address and the port.`]))
           : closedError(this.#phase, this.url),
       )
     parser.on('message', (response) => this.#onResponse(response))
-    parser.on('error', () => invalid('is not valid LDAP'))
+    parser.on('error', () => invalid(notLdap))
     return (data) => {
       this.#answerBytes += data.length
-      if (this.#answerBytes > maxAnswerBytes) return void invalid(`exceeds ${maxAnswerBytes / 2 ** 20} MB`)
+      if (this.#answerBytes > maxAnswerBytes)
+        return void invalid(msg`${this.url} sent an answer that exceeds ${maxAnswerBytes / 2 ** 20} MB.`)
       try {
         parser.read(data, this.#pending)
       } catch {
-        invalid('is not valid LDAP')
+        invalid(notLdap)
       }
     }
   }

@@ -1,4 +1,6 @@
 /** Explains network errors and LDAP result codes. */
+
+import { joinTexts, msg } from '@holdfast/api/contract/node-text'
 import { quote } from '../../../trust/certificate-problem.ts'
 import { type LdapError, ldapError } from './ldap-error.ts'
 
@@ -33,17 +35,17 @@ const isOneOf = ({ status }: LdapResult, ...names: (keyof typeof resultCodes)[])
   names.some((name) => resultCodes[name] === status)
 
 const detail = ({ status, errorMessage }: LdapResult): string =>
-  [`LDAP result ${status}`, quote(errorMessage.replaceAll('\0', '')).trim()].filter(Boolean).join(': ')
+  [msg`LDAP result ${status}`, quote(errorMessage.replaceAll('\0', '')).trim()].filter(Boolean).join(': ')
 
-const portAdvice = 'Use ldaps:// for a TLS port (usually 636) and ldap:// for a StartTLS port (usually 389).'
+const portAdvice = msg`Use ldaps:// for a TLS port (usually 636) and ldap:// for a StartTLS port (usually 389).`
 
 export function timeoutError(phase: Phase, url: string, timeoutMs: number): LdapError {
-  const within = `within ${timeoutMs / 1000} s`
+  const seconds = timeoutMs / 1000
   const message = {
-    connect: `${url} did not respond ${within}. Check the address and the firewall rules.`,
-    starttls: `${url} accepted the connection, but did not answer StartTLS ${within}. ${portAdvice}`,
-    handshake: `${url} accepted the connection, but did not answer the TLS handshake ${within}. ${portAdvice}`,
-    request: `${url} did not answer a request ${within}. Check the server’s load and the network.`,
+    connect: msg`${url} did not respond within ${seconds} s. Check the address and the firewall rules.`,
+    starttls: msg`${url} accepted the connection, but did not answer StartTLS within ${seconds} s. ${portAdvice}`,
+    handshake: msg`${url} accepted the connection, but did not answer the TLS handshake within ${seconds} s. ${portAdvice}`,
+    request: msg`${url} did not answer a request within ${seconds} s. Check the server’s load and the network.`,
   }[phase]
   return ldapError('timeout', message)
 }
@@ -52,13 +54,13 @@ export function closedError(phase: Phase, url: string): LdapError {
   if (phase === 'request')
     return ldapError(
       'closed',
-      `${url} closed the connection before its answer was complete. Check the server’s log.`,
+      msg`${url} closed the connection before its answer was complete. Check the server’s log.`,
     )
-  const step = phase === 'starttls' ? 'answer StartTLS' : 'complete the TLS handshake'
-  return ldapError(
-    'not-tls',
-    `${url} did not ${step}. ${portAdvice} Check that the server has a certificate.`,
-  )
+  const problem =
+    phase === 'starttls'
+      ? msg`${url} did not answer StartTLS.`
+      : msg`${url} did not complete the TLS handshake.`
+  return ldapError('not-tls', joinTexts([problem, portAdvice, msg`Check that the server has a certificate.`]))
 }
 
 export function socketError(
@@ -69,29 +71,29 @@ export function socketError(
   if (code === 'ENOTFOUND' || code === 'EAI_AGAIN')
     return ldapError(
       'name',
-      `The host name of ${url} does not resolve. Check the name and the node’s DNS settings.`,
+      msg`The host name of ${url} does not resolve. Check the name and the node’s DNS settings.`,
     )
   if (code === 'ECONNREFUSED')
     return ldapError(
       'refused',
-      `${url} refused the connection. Check the port and that the server is running.`,
+      msg`${url} refused the connection. Check the port and that the server is running.`,
     )
   if (phase === 'connect')
     return ldapError(
       'unreachable',
-      `${url} is unreachable (${code || quote(message)}). Check the address and the route.`,
+      msg`${url} is unreachable (${code || quote(message)}). Check the address and the route.`,
     )
   if (!/ALERT|UNSUPPORTED_PROTOCOL/.test(code)) return closedError(phase, url)
   return ldapError(
     'tls',
-    `TLS with ${url} failed: ${quote(reason ?? message)}. The server must offer TLS 1.2 or later and must not require a client certificate.`,
+    msg`TLS with ${url} failed: ${quote(reason ?? message)}. The server must offer TLS 1.2 or later and must not require a client certificate.`,
   )
 }
 
 export const startTlsError = (url: string, result: LdapResult): LdapError =>
   ldapError(
     'tls-required',
-    `${url} refused StartTLS (${detail(result)}). Holdfast sends passwords only over TLS. Install a certificate on the server.`,
+    msg`${url} refused StartTLS (${detail(result)}). Holdfast sends passwords only over TLS. Install a certificate on the server.`,
   )
 
 /** Whether the server rejected the account or its password, as opposed to failing. */
@@ -133,35 +135,35 @@ export function bindError(url: string, bindDn: string, result: LdapResult): Ldap
   if (isOneOf(result, 'strongerAuthRequired', 'confidentialityRequired'))
     return ldapError(
       'tls-required',
-      `${url} requires stronger protection than a password over this TLS connection (${detail(result)}). Allow simple binds over TLS on the server.`,
+      msg`${url} requires stronger protection than a password over this TLS connection (${detail(result)}). Allow simple binds over TLS on the server.`,
     )
   if (isOneOf(result, 'invalidDnSyntax'))
-    return ldapError('bind', `${url} does not accept ${bindDn} as a bind DN. Enter the account’s full DN.`)
+    return ldapError('bind', msg`${url} does not accept ${bindDn} as a bind DN. Enter the account’s full DN.`)
   if (!isBindRefusal(result)) return serverError(url, result)
   const advice = {
-    'password-expired': 'Its password has expired. Set a new one in the directory and here.',
-    disabled: 'The account is disabled or has expired.',
-    locked: 'The account is locked.',
-    'logon-hours': 'Its logon hours do not include the present time.',
-    workstation: 'It may sign in only at certain computers. Add the domain controllers to its list.',
-    wrong: 'Check the bind DN and the bind password.',
+    'password-expired': msg`Its password has expired. Set a new one in the directory and here.`,
+    disabled: msg`The account is disabled or has expired.`,
+    locked: msg`The account is locked.`,
+    'logon-hours': msg`Its logon hours do not include the present time.`,
+    workstation: msg`It may sign in only at certain computers. Add the domain controllers to its list.`,
+    wrong: msg`Check the bind DN and the bind password.`,
   }[accountState(result) ?? 'wrong']
-  return ldapError('bind', `${url} rejected the bind account ${bindDn}. ${advice}`)
+  return ldapError('bind', msg`${url} rejected the bind account ${bindDn}. ${advice}`)
 }
 
 export function searchError(url: string, base: string, result: LdapResult): LdapError {
   if (isOneOf(result, 'noSuchObject', 'invalidDnSyntax', 'referral'))
     return ldapError(
       'base-not-found',
-      `${base} does not exist on ${url}, or the bind account may not read it. Check the DN.`,
+      msg`${base} does not exist on ${url}, or the bind account may not read it. Check the DN.`,
     )
   if (isOneOf(result, 'sizeLimitExceeded', 'adminLimitExceeded', 'timeLimitExceeded'))
     return ldapError(
       'partial',
-      `${url} returned only part of ${base} (${detail(result)}). Raise the server’s size and time limits for the bind account.`,
+      msg`${url} returned only part of ${base} (${detail(result)}). Raise the server’s size and time limits for the bind account.`,
     )
   return serverError(url, result)
 }
 
 export const serverError = (url: string, result: LdapResult): LdapError =>
-  ldapError('server', `${url} reported an error (${detail(result)}). Check the server’s log.`)
+  ldapError('server', msg`${url} reported an error (${detail(result)}). Check the server’s log.`)

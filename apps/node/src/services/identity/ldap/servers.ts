@@ -1,6 +1,9 @@
 /** Failover between the servers of a directory. */
+
+import { textOfError } from '@holdfast/api/contract/errors'
+import { joinTexts } from '@holdfast/api/contract/node-text'
 import type { Timeouts } from './connection.ts'
-import { LdapError } from './ldap-error.ts'
+import { LdapError, ldapError } from './ldap-error.ts'
 import type { LdapSession, SessionOptions } from './session.ts'
 
 /** Short, because a user waits for up to 3 servers before the cached password is tried. */
@@ -50,8 +53,8 @@ export class LdapServers {
         errors.push(error)
       }
     }
-    const message = [...new Set(errors.map((error) => error.message))].join(' ')
-    const error = new LdapError({ code: errors[0]?.problem.code ?? 'unreachable', message })
+    const texts = new Map(errors.map((error) => [error.message, textOfError(error)]))
+    const error = ldapError(errors[0]?.problem.code ?? 'unreachable', joinTexts([...texts.values()]))
     if (errors.some(({ problem }) => problem.code === 'timeout'))
       this.#outage = { at: clock.now(), urls: config.urls.join(' '), error }
     throw error

@@ -8,7 +8,7 @@ import type {
   CertificateTarget,
 } from '@holdfast/api/contract/certificate'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { inEnglish } from '@holdfast/api/contract/node-text'
+import { withTexts } from '@holdfast/api/contract/text-fields'
 import type { Config } from '../../../config/config.ts'
 import type { Authority } from '../../../data/authority.ts'
 import { demandFeature } from '../../../data/calls/definition.ts'
@@ -29,7 +29,7 @@ import type { ServedCertificate } from './served.ts'
 import { createKey, createRequest } from './signing-request.ts'
 import type { CertificateStore } from './store.ts'
 import { validate } from './validate.ts'
-import { clientFindings, coverageFindings, outageFindings } from './warnings.ts'
+import { clientFindings, coverageFindings, orderError, outageFindings } from './warnings.ts'
 
 type Options = NameContext &
   Pick<Authority, 'proposer' | 'clock'> & {
@@ -67,10 +67,10 @@ export class CertificateService implements CertificateApi {
         ...acme.config,
         isOrdering: acme.isPending && acme.error === null,
         renewsAt: installed && !acme.isPending ? renewalTime(installed) : null,
-        error: acme.error,
+        ...withTexts({ error: orderError(acme) }),
       },
       files,
-      warnings: findings.map(({ message }) => inEnglish(message)),
+      ...withTexts({ warnings: findings.map(({ message }) => message) }),
       isDeliveryPending: scope !== coreScope && stored.delivered !== installationId(stored),
       edges: this.#edges().map(({ id, name }) => ({ id, name, names: installedNames(directory, id) })),
     }

@@ -4,7 +4,8 @@ import { once } from 'node:events'
 import { duplexPair } from 'node:stream'
 import { connect, createSecureContext, TLSSocket } from 'node:tls'
 import { certificateLimits } from '@holdfast/api/contract/certificate'
-import { utc } from '../../../platform/alerts.ts'
+import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
+import { utcValue } from '../../../platform/alerts.ts'
 import { quote } from '../../../trust/certificate-problem.ts'
 import { tlsClientOptions } from '../../../trust/tls-client.ts'
 import { refusal } from './refusal.ts'
@@ -37,7 +38,7 @@ export function buildChain(
     )
     if (issuer === undefined) break
     if (chain.push(issuer) > certificateLimits.chainLength)
-      throw refusal(`The chain has more than ${certificateLimits.chainLength} certificates.`)
+      throw refusal(msg`The chain has more than ${certificateLimits.chainLength} certificates.`)
     last = issuer
   }
   const unrelated = given.find((each) => !chain.some(({ publicKey }) => publicKey.equals(each.publicKey)))
@@ -45,21 +46,32 @@ export function buildChain(
   if (unrelated === undefined || (isRoot(last) && hasGivenIssuer)) return chain
   if (chain.some(({ issuer }) => issuer === unrelated.subject))
     throw refusal(
-      `The CA certificate "${commonName(unrelated.subject)}" has the issuer’s name, but another key. Provide the one whose key signed the chain.`,
+      msg`The CA certificate "${commonName(unrelated.subject)}" has the issuer’s name, but another key. Provide the one whose key signed the chain.`,
     )
   const lacksIssuer = chain.find((_, index) => !given.some((each) => each === chain[index + 1])) ?? last
   throw refusal(
-    `The chain is wrong or incomplete: "${commonName(unrelated.subject)}" did not sign it. Provide the certificate of the issuer "${commonName(lacksIssuer.issuer)}".`,
+    msg`The chain is wrong or incomplete: "${commonName(unrelated.subject)}" did not sign it. Provide the certificate of the issuer "${commonName(lacksIssuer.issuer)}".`,
   )
 }
 
 export function checkDates(chain: readonly X509Certificate[], now: number): void {
   for (const [index, { subject, validFromDate, validToDate }] of chain.entries()) {
-    const noun = index === 0 ? 'The certificate' : `The chain’s CA certificate "${commonName(subject)}"`
-    const time = `The node’s time is ${utc(now)}.`
-    if (+validToDate <= now) throw refusal(`${noun} expired at ${utc(+validToDate)}. ${time}`)
+    const name = commonName(subject)
+    const [from, until] = [utcValue(+validFromDate), utcValue(+validToDate)]
+    const refuse = (problem: NodeText) =>
+      refusal(joinTexts([problem, msg`The node’s time is ${utcValue(now)}.`]))
+    if (+validToDate <= now)
+      throw refuse(
+        index === 0
+          ? msg`The certificate expired at ${until}.`
+          : msg`The chain’s CA certificate "${name}" expired at ${until}.`,
+      )
     if (+validFromDate > now + clockSkewMs)
-      throw refusal(`${noun} is not valid before ${utc(+validFromDate)}. ${time}`)
+      throw refuse(
+        index === 0
+          ? msg`The certificate is not valid before ${from}.`
+          : msg`The chain’s CA certificate "${name}" is not valid before ${from}.`,
+      )
   }
 }
 
@@ -85,8 +97,8 @@ export async function testHandshake(
     // `checkDates` uses the facility's time, which may differ from the machine's.
     if (code === 'CERT_NOT_YET_VALID' || code === 'CERT_HAS_EXPIRED') return
     if (message.includes('subtree violation'))
-      throw refusal('The certificate violates the name constraints of its CA.')
-    throw refusal(`TLS clients would reject the chain: ${quote(reason ?? message)}.`)
+      throw refusal(msg`The certificate violates the name constraints of its CA.`)
+    throw refusal(msg`TLS clients would reject the chain: ${quote(reason ?? message)}.`)
   } finally {
     for (const socket of sockets) socket.destroy()
   }

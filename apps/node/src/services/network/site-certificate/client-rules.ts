@@ -3,6 +3,7 @@
  * The test handshake in `chain.ts` finds the others.
  */
 import type { X509Certificate } from 'node:crypto'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { caCertificates } from '../../../trust/certificate-problem.ts'
 import { commonName, isRoot } from './chain.ts'
 import { childAt, childrenOf, hexOf } from './formats/der.ts'
@@ -10,7 +11,7 @@ import { refusal } from './refusal.ts'
 
 export interface Defect {
   kind: 'key-usage' | 'key' | 'signature' | 'basic-constraints'
-  message: string
+  message: NodeText
 }
 
 /** RSA PKCS #1 v1.5 and ECDSA, each with SHA-256, SHA-384 and SHA-512. */
@@ -37,23 +38,22 @@ export function defectsOf(chain: readonly X509Certificate[]): Defect[] {
     if (index === 0 && !allowsSigning(certificate))
       defects.push({
         kind: 'key-usage',
-        message:
-          'The certificate’s key usage lacks digitalSignature, so browsers and Android reject it. Request a certificate with that key usage.',
+        message: msg`The certificate’s key usage lacks digitalSignature, so browsers and Android reject it. Request a certificate with that key usage.`,
       })
     if (!hasSupportedKey(certificate))
       defects.push({
         kind: 'key',
-        message: `Browsers reject the key type of the certificate "${name}". Use RSA, or ECDSA with the named curve P-256 or P-384.`,
+        message: msg`Browsers reject the key type of the certificate "${name}". Use RSA, or ECDSA with the named curve P-256 or P-384.`,
       })
     if (isIssued && !hasSupportedSignature(certificate))
       defects.push({
         kind: 'signature',
-        message: `Browsers reject the signature of the certificate "${name}" (${certificate.signatureAlgorithm ?? certificate.signatureAlgorithmOid}). Have it signed with RSA or ECDSA, and SHA-256, SHA-384 or SHA-512. RSA-PSS needs a salt as long as the hash.`,
+        message: msg`Browsers reject the signature of the certificate "${name}" (${certificate.signatureAlgorithm ?? certificate.signatureAlgorithmOid}). Have it signed with RSA or ECDSA, and SHA-256, SHA-384 or SHA-512. RSA-PSS needs a salt as long as the hash.`,
       })
     if (index > 0 && isIssued && !certificate.ca)
       defects.push({
         kind: 'basic-constraints',
-        message: `The issuer "${name}" is not marked as a CA, so TLS clients would reject the chain. Use a CA whose certificate has CA:TRUE and keyCertSign.`,
+        message: msg`The issuer "${name}" is not marked as a CA, so TLS clients would reject the chain. Use a CA whose certificate has CA:TRUE and keyCertSign.`,
       })
     return defects
   })

@@ -1,4 +1,5 @@
-import { HoldfastError } from '@holdfast/api/contract/errors'
+import { HoldfastError, TextError, textOfError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import * as z from 'zod'
 import type { Authority } from '../../../data/authority.ts'
 import { nodeCall, noResult } from '../../../data/calls/definition.ts'
@@ -57,7 +58,7 @@ export function edgeDeliveryPart(
     if (isRecorded && version === (delivered.get(id) ?? 0)) return
     await nodeCalls.call(deliverCall, id, { certificate: store.installed(scope) }).catch((cause: Error) => {
       if (!(cause instanceof HoldfastError) || cause.code !== 'bad-request') throw cause
-      throw new Error(`${name} keeps its previous site certificate. ${cause.message}`, { cause })
+      throw new TextError(msg`${name} keeps its previous site certificate. ${textOfError(cause)}`, { cause })
     })
     if (!isRecorded) await proposer.propose('certificate.delivered', systemActor, { scope, id: current })
     // Recording the delivery changes the setting, which must not cause another delivery.

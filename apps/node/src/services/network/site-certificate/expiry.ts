@@ -1,5 +1,6 @@
 import type { CertificateView } from '@holdfast/api/contract/certificate'
-import { type Finding, utc } from '../../../platform/alerts.ts'
+import { msg } from '@holdfast/api/contract/node-text'
+import { type Finding, utcValue } from '../../../platform/alerts.ts'
 import type { InstalledCertificate } from '../../../state/site-certificate.ts'
 
 const maxWarningMs = 30 * 86_400_000
@@ -20,15 +21,15 @@ export function expiryState(view: CertificateView, now: number): 'valid' | 'expi
 export function expiryFindings(view: CertificateView, now: number): Finding[] {
   const state = expiryState(view, now)
   if (state === 'valid') return []
-  const [name, time] = [view.names[0], utc(view.notAfter)]
+  const [name, time] = [view.names[0] ?? view.subject, utcValue(view.notAfter)]
   return [
     {
       level: view.notAfter - now <= warningMs(view) / 4 ? 'alert' : 'warning',
       code: 'site-certificate-expiry',
       message:
         state === 'expired'
-          ? `The site certificate for ${name} expired at ${time}. Browsers and pagers cannot connect by that name until you renew it.`
-          : `The site certificate for ${name} expires at ${time}. Renew it before then.`,
+          ? msg`The site certificate for ${name} expired at ${time}. Browsers and pagers cannot connect by that name until you renew it.`
+          : msg`The site certificate for ${name} expires at ${time}. Renew it before then.`,
     },
   ]
 }

@@ -1,6 +1,9 @@
 import { createHash } from 'node:crypto'
 import { readFile, stat } from 'node:fs/promises'
 import { type CertificateStatus, certificateLimits } from '@holdfast/api/contract/certificate'
+import { textOfError } from '@holdfast/api/contract/errors'
+import { inEnglish, msg } from '@holdfast/api/contract/node-text'
+import { withTexts } from '@holdfast/api/contract/text-fields'
 import type { Config } from '../../../config/config.ts'
 import type { Authority } from '../../../data/authority.ts'
 import type { Part, Status } from '../../../data/part.ts'
@@ -67,7 +70,9 @@ export class FileSource implements Part {
   view(): CertificateStatus['files'] {
     const { config, folder, siteCertificate } = this.#o
     const path = config.tlsCertFile
-    return path === null ? null : { node: folder.identity.nodeName, path, error: siteCertificate.fileError }
+    return path === null
+      ? null
+      : { node: folder.identity.nodeName, path, ...withTexts({ error: siteCertificate.fileError }) }
   }
 
   async #reload(): Promise<void> {
@@ -77,16 +82,16 @@ export class FileSource implements Part {
       siteCertificate.fileError = null
       alerts.clear('site-certificate-files')
     } catch (error) {
-      const problem = (error as Error).message
+      const problem = textOfError(error)
       if (siteCertificate.fileError === null)
-        logger.warn({ problem }, 'the site certificate files were refused')
+        logger.warn({ problem: inEnglish(problem) }, 'the site certificate files were refused')
       siteCertificate.fileError = problem
       alerts.raise(
         'warning',
         'site-certificate-files',
         siteCertificate.current === null
-          ? `The site certificate files were refused, and the node has no site certificate. ${problem}`
-          : `The site certificate files were refused, and the previous certificate stays in use. ${problem}`,
+          ? msg`The site certificate files were refused, and the node has no site certificate. ${problem}`
+          : msg`The site certificate files were refused, and the previous certificate stays in use. ${problem}`,
       )
     }
   }
@@ -126,7 +131,7 @@ export class FileSource implements Part {
 }
 
 async function readLimited(path: string): Promise<CertificateFile> {
-  const unreadable = ({ code }: NodeJS.ErrnoException): never => {
+  const unreadable = ({ code = 'unknown' }: NodeJS.ErrnoException): never => {
     throw refusal(`${path} cannot be read (${code}).`)
   }
   const file = await stat(path).catch(unreadable)

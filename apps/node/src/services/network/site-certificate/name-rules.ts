@@ -2,6 +2,7 @@
 import type { X509Certificate } from 'node:crypto'
 import { type CertificateView, certificateLimits } from '@holdfast/api/contract/certificate'
 import { asciiHostName, hostOf } from '@holdfast/api/contract/domain'
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Config } from '../../../config/config.ts'
 import type { StateView } from '../../../data/state-view.ts'
 import { coreScope } from '../../../state/site-certificate.ts'
@@ -47,14 +48,14 @@ export function checkNames(names: readonly string[], rules: NameRules): void {
   const reserved = names.find((name) => rules.reserved.includes(name))
   if (reserved !== undefined)
     throw refusal(
-      `The name ${reserved} must keep the facility’s certificate, because nodes and the trust page rely on it. Use another name.`,
+      msg`The name ${reserved} must keep the facility’s certificate, because nodes and the trust page rely on it. Use another name.`,
     )
   refuseForbidden(names.find((name) => rules.forbidden.includes(name)))
 }
 
 function refuseForbidden(name: string | undefined): void {
   if (name !== undefined)
-    throw refusal(`An edge node’s certificate must not be valid for the core’s name ${name}.`)
+    throw refusal(msg`An edge node’s certificate must not be valid for the core’s name ${name}.`)
 }
 
 /** Without `chosen`, the previous names stay, and the names that are new in the certificate are added. */
@@ -66,7 +67,9 @@ export function chooseNames(
 ): Pick<CertificateView, 'names' | 'unusedNames' | 'replacedNames'> {
   const listed = [...new Set(hostnamesOf(leaf.toString()).map((name) => name.toLowerCase()))]
   if (listed.length === 0)
-    throw refusal('The certificate has no DNS name in its subject alternative names, which browsers require.')
+    throw refusal(
+      msg`The certificate has no DNS name in its subject alternative names, which browsers require.`,
+    )
   const covers = (name: string) =>
     leaf.checkHost(name, { subject: 'never', partialWildcards: false }) !== undefined
   refuseForbidden(rules.forbidden.find(covers))
@@ -78,19 +81,19 @@ export function chooseNames(
   const shown = quote(listed.join(', '))
   if (missing !== undefined)
     throw refusal(
-      `The certificate is for ${shown}, not for the name ${missing}. Use another certificate, or specify the names to serve.`,
+      msg`The certificate is for ${shown}, not for the name ${missing}. Use another certificate, or specify the names to serve.`,
     )
   if (names.length === 0 && listed.some((name) => name.startsWith('*')))
-    throw refusal(`The certificate is for ${shown}. Specify the names to serve under the wildcard.`)
+    throw refusal(msg`The certificate is for ${shown}. Specify the names to serve under the wildcard.`)
   if (names.length === 0) {
     if (listed.every((name) => rules.reserved.includes(name))) checkNames(listed, rules)
     throw refusal(
-      `The facility’s CA already serves ${shown}. Pagers and programs that trust only that CA could no longer connect there. Use an additional name, or confirm by specifying the names to serve.`,
+      msg`The facility’s CA already serves ${shown}. Pagers and programs that trust only that CA could no longer connect there. Use an additional name, or confirm by specifying the names to serve.`,
     )
   }
   if (names.length > certificateLimits.names)
     throw refusal(
-      `The certificate has more than ${certificateLimits.names} names. Specify the names to serve.`,
+      msg`The certificate has more than ${certificateLimits.names} names. Specify the names to serve.`,
     )
   checkNames(names, rules)
   return {

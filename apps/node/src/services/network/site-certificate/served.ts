@@ -1,3 +1,5 @@
+import { msg } from '@holdfast/api/contract/node-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Config } from '../../../config/config.ts'
 import type { Authority } from '../../../data/authority.ts'
 import type { Listeners } from '../../../data/changes.ts'
@@ -42,7 +44,7 @@ export class ServedCertificate implements Part {
   current: { key: string; cert: string; names: string[] } | null = null
   view: Validated['view'] | null = null
   /** The reason why this node refuses its certificate files. */
-  fileError: string | null = null
+  fileError: Text | null = null
   readonly #o: Options
   readonly #alerts: AlertSet
 
@@ -114,5 +116,5 @@ export class ServedCertificate implements Part {
 const conflictFinding = (name: string): Finding => ({
   level: 'warning',
   code: `site-certificate-name:${name}`,
-  message: `The site certificate is not served for ${name}, because nodes now rely on that name. Use another name for one of them.`,
+  message: msg`The site certificate is not served for ${name}, because nodes now rely on that name. Use another name for one of them.`,
 })

@@ -2,6 +2,7 @@
 
 import { createPrivateKey, type KeyObject, type X509Certificate } from 'node:crypto'
 import { type CertificateView, certificateView } from '@holdfast/api/contract/certificate'
+import { msg } from '@holdfast/api/contract/node-text'
 import * as z from 'zod'
 import { caCertificates } from '../../../trust/certificate-problem.ts'
 import { buildChain, checkDates, commonName, isRoot, testHandshake } from './chain.ts'
@@ -34,16 +35,18 @@ export interface Validation {
 /** @throws HoldfastError `bad-request` with the cause */
 export async function validate({ certificates, keys }: Material, options: Validation): Promise<Validated> {
   const { request, previous, rules, now } = options
-  if (certificates.length === 0) throw refusal('The files contain a private key, but no certificate.')
+  if (certificates.length === 0) throw refusal(msg`The files contain a private key, but no certificate.`)
   const storedKeys = [request, previous].flatMap((each) => (each ? [createPrivateKey(each.key)] : []))
   const [pair] = (keys.length > 0 ? keys : storedKeys)
     .flatMap((key) => certificates.filter((leaf) => leaf.checkPrivateKey(key)).map((leaf) => ({ leaf, key })))
     .sort((a, b) => +a.leaf.ca - +b.leaf.ca || +b.leaf.validToDate - +a.leaf.validToDate)
   if (pair === undefined) {
-    if (keys.length > 0) throw refusal('The private key does not match the certificate.')
+    if (keys.length > 0) throw refusal(msg`The private key does not match the certificate.`)
     if (request)
-      throw refusal('The certificate does not match the key of the pending request. Provide its private key.')
-    throw refusal('The private key is missing. Provide the key file, or a PFX file that includes the key.')
+      throw refusal(
+        msg`The certificate does not match the key of the pending request. Provide its private key.`,
+      )
+    throw refusal(msg`The private key is missing. Provide the key file, or a PFX file that includes the key.`)
   }
   const { leaf } = pair
   checkUsage(leaf, pair.key)
@@ -91,10 +94,10 @@ function checkUsage(leaf: X509Certificate, key: KeyObject): void {
   const isRsa = key.asymmetricKeyType === 'rsa' && modulusLength >= 2048 && modulusLength <= 4096
   if (!isRsa && !['prime256v1', 'secp384r1'].includes(namedCurve))
     throw refusal(
-      'The key type is not supported. Use RSA with 2048 to 4096 bits, or ECDSA with P-256 or P-384.',
+      msg`The key type is not supported. Use RSA with 2048 to 4096 bits, or ECDSA with P-256 or P-384.`,
     )
   if (leaf.keyUsage?.includes(serverAuth) === false)
     throw refusal(
-      'The certificate’s extended key usage lacks server authentication. Request a web server certificate.',
+      msg`The certificate’s extended key usage lacks server authentication. Request a web server certificate.`,
     )
 }

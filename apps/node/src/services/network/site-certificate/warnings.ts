@@ -1,11 +1,13 @@
 /** Problems of a site certificate that stays in service. The status, the alerts and the security report share these texts. */
 import { limits } from '@holdfast/api/contract/limits'
+import { msg } from '@holdfast/api/contract/node-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Config } from '../../../config/config.ts'
 import type { Finding } from '../../../platform/alerts.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
 import { sharedAddressOf } from '../../../state/shared-address.ts'
-import { coreScope } from '../../../state/site-certificate.ts'
+import { type AcmeState, coreScope } from '../../../state/site-certificate.ts'
 import {
   belongsTo,
   coreSiteNames,
@@ -51,7 +53,7 @@ function failoverFindings(state: State): Finding[] {
     {
       level: 'warning',
       code: 'site-certificate-failover',
-      message: `The site certificate has no name for these nodes: ${nodes}. Browsers and programs that trust only its CA cannot fail over to them. Add a name that begins with each node’s name, or set a shared address.`,
+      message: msg`The site certificate has no name for these nodes: ${nodes}. Browsers and programs that trust only its CA cannot fail over to them. Add a name that begins with each node’s name, or set a shared address.`,
     },
   ]
 }
@@ -63,20 +65,23 @@ function omissionFindings(state: State): Finding[] {
     {
       level: 'warning',
       code: 'site-certificate-partial',
-      message: `The site certificate was ordered without the names of unreachable nodes: ${names}. They are ordered again when the nodes are back.`,
+      message: msg`The site certificate was ordered without the names of unreachable nodes: ${names}. They are ordered again when the nodes are back.`,
     },
   ]
 }
 
+export const orderError = ({ error, errorText }: AcmeState): Text | null => error && (errorText ?? error)
+
 export function orderFindings(state: State, scope: string): Finding[] {
   const { acme } = siteCertificateOf(state, scope)
-  if (acme?.error == null) return []
-  const [name] = acme.config.names
+  const error = acme && orderError(acme)
+  if (acme === null || error === null) return []
+  const [name = ''] = acme.config.names
   return [
     {
       level: 'warning',
       code: `site-certificate-renewal:${name}`,
-      message: `The ACME order for ${name} failed, and will be retried. ${acme.error}`,
+      message: msg`The ACME order for ${name} failed, and will be retried. ${error}`,
     },
   ]
 }
@@ -92,14 +97,14 @@ export function clientFindings(pem: string | undefined): Finding[] {
     findings.push({
       level: 'warning',
       code: 'site-certificate-incompatible',
-      message: `The site certificate stays in use, but some clients cannot connect by its names. ${defect.message}`,
+      message: msg`The site certificate stays in use, but some clients cannot connect by its names. ${defect.message}`,
     })
   const days = Math.ceil((+leaf.validToDate - +leaf.validFromDate) / dayMs)
   if (days > appleMaxDays)
     findings.push({
       level: 'info',
       code: 'site-certificate-long-lived',
-      message: `The site certificate is valid for ${days} days, but iPhones, iPads and Safari reject more than ${appleMaxDays} days. If you use them, request a shorter lifetime.`,
+      message: msg`The site certificate is valid for ${days} days, but iPhones, iPads and Safari reject more than ${appleMaxDays} days. If you use them, request a shorter lifetime.`,
     })
   return findings
 }
@@ -112,13 +117,13 @@ export function outageFindings(state: State, scope: string): Finding[] {
   const outageHours = facilitySettings(state).offlineSignInHours || limits.siteSignInMs / hourMs
   const hours = Math.ceil((installed.view.notAfter - renewalTime(installed)) / hourMs)
   if (hours >= outageHours) return []
-  const [name] = acme.config.names
+  const [name = ''] = acme.config.names
   const days = Math.ceil((3 * outageHours) / 24)
   return [
     {
       level: 'warning',
       code: `site-certificate-short-lived:${name}`,
-      message: `The site certificate for ${name} can expire within the first ${hours} h of a link outage, and browsers and pagers then cannot connect by that name. To outlast ${outageHours} h, have the ACME server issue certificates for at least ${days} days.`,
+      message: msg`The site certificate for ${name} can expire within the first ${hours} h of a link outage, and browsers and pagers then cannot connect by that name. To outlast ${outageHours} h, have the ACME server issue certificates for at least ${days} days.`,
     },
   ]
 }

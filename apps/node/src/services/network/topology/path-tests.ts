@@ -1,3 +1,4 @@
+import { withTexts } from '@holdfast/api/contract/text-fields'
 import { type NodeKind, needs, type PortName } from '@holdfast/api/contract/topology'
 import { lanAddresses } from '../../../platform/addresses.ts'
 import type { Clock } from '../../../platform/clock.ts'
@@ -83,7 +84,7 @@ export class PathTests {
           how === null
             ? { problem: null, delayMs: null }
             : await tryPort({ host: way.host, port: way.number, ...how })
-        return { ...way, ...found }
+        return { ...way, ...withTexts({ problem: found.problem }), delayMs: found.delayMs }
       }),
     )
     this.latest = {

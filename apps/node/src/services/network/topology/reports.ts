@@ -1,4 +1,6 @@
 /** What nodes tell of their ways to the others: members to each other, edge nodes on their line home. */
+
+import { optionalTexts } from '@holdfast/api/contract/texts-schema'
 import { type PortName, portNames } from '@holdfast/api/contract/topology'
 import * as z from 'zod'
 
@@ -12,6 +14,7 @@ const pathSchema = z.object({
   host: z.string().max(300),
   number: z.int().min(0).max(65_535),
   problem: z.string().max(300).nullable(),
+  texts: optionalTexts,
   delayMs: z.number().min(0).nullable(),
 })
 

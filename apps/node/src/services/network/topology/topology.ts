@@ -11,6 +11,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Caller } from '@holdfast/api/contract/calls'
 import type { EdgeView } from '@holdfast/api/contract/edges'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
+import { textOf, withTexts } from '@holdfast/api/contract/text-fields'
 import {
   needs,
   nodeKinds,
@@ -315,15 +317,20 @@ export class Topology implements Part, TopologyApi {
     const number = found?.number ?? this.#portsOf(to.id)[port] ?? 0
     const path = { from: from.id, to: to.id, port, number, delayMs: null }
     if (from.state !== 'online' || this.#silent.has(from.id)) {
-      const problem = `no heartbeat from ${from.name}: it is not running, its link is down, or a firewall drops its traffic`
-      return { ...path, state: 'unknown', problem }
+      const problem = msg`no heartbeat from ${from.name}: it is not running, its link is down, or a firewall drops its traffic`
+      return { ...path, state: 'unknown', ...withTexts({ problem }) }
     }
     // The line that is open now proves more than what was tried before.
     if (from.follows === to.id) return { ...path, state: 'open', problem: null, delayMs: from.delayMs }
     if (found === undefined)
-      return { ...path, state: 'unknown', problem: `${from.name} has not reported yet` }
-    const { problem, delayMs } = found
-    return { ...path, state: problem === null ? 'open' : 'closed', problem, delayMs: shownMs(delayMs) }
+      return { ...path, state: 'unknown', ...withTexts({ problem: msg`${from.name} has not reported yet` }) }
+    const problem = textOf(found, 'problem')
+    return {
+      ...path,
+      state: problem === null ? 'open' : 'closed',
+      ...withTexts({ problem }),
+      delayMs: shownMs(found.delayMs),
+    }
   }
 }
 

@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { NodeValues } from '../../../data/node-values.ts'
 
 /** Row of node_setting: the folder of backups, once it was on another disk than the data. */
@@ -26,11 +27,11 @@ export class BackupDisk {
   }
 
   /** After a backup was written. In one line; null: it is where it was to go. */
-  get missing(): string | null {
+  get missing(): NodeText | null {
     const isKnown = this.#values.read(key)?.value === this.#backups
     if (this.#diskOf(this.#backups) === this.#diskOf(this.#data))
       return isKnown
-        ? `The latest backup is on the same disk as the data, because the disk for ${this.#backups} is not mounted. Mount it and create a new backup. If the disk was permanently removed, set backupDir to another folder.`
+        ? msg`The latest backup is on the same disk as the data, because the disk for ${this.#backups} is not mounted. Mount it and create a new backup. If the disk was permanently removed, set backupDir to another folder.`
         : null
     if (!isKnown) this.#values.note(key, this.#backups)
     return null

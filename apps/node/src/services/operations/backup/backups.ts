@@ -16,7 +16,8 @@ import {
   backupKeep,
 } from '@holdfast/api/contract/backups'
 import type { Caller } from '@holdfast/api/contract/calls'
-import { HoldfastError } from '@holdfast/api/contract/errors'
+import { HoldfastError, textOfError } from '@holdfast/api/contract/errors'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type Database from 'better-sqlite3'
 import type { Config } from '../../../config/config.ts'
 import { readEnvironment } from '../../../config/env.ts'
@@ -33,6 +34,7 @@ import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Job, ReportedError } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
+import { wording } from '../../../platform/texts.ts'
 import { recoveryRecipient } from '../../../state/apply/backup.ts'
 import { type Actor, callerActor, systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
@@ -293,7 +295,7 @@ export class Backups implements BackupsApi {
       if (created.isShortOfRoom)
         this.alert(
           'warning',
-          `The latest backup omits attached files: the disk for ${this.folder} does not have enough space. Keep fewer backups, or set backupDir to another disk.`,
+          msg`The latest backup omits attached files: the disk for ${this.folder} does not have enough space. Keep fewer backups, or set backupDir to another disk.`,
         )
       const { missing } = this.disk
       if (missing !== null) this.alert('alert', missing)
@@ -310,7 +312,7 @@ export class Backups implements BackupsApi {
   }
 
   /** The alert describes the latest backup, so it stays until the next one. */
-  private alert(level: 'warning' | 'alert', message: string): void {
+  private alert(level: 'warning' | 'alert', message: NodeText): void {
     this.o.incidents.report({ level, code: alertCode, message, keepMs: keptFor.untilCleared })
   }
 
@@ -331,9 +333,10 @@ export class Backups implements BackupsApi {
     { actor, scheduled }: { actor: Actor; scheduled: boolean },
   ): Promise<void> {
     const { clock, logger, proposer, folder } = this.o
-    const message = error.message
-    this.failure = { at: clock.now(), message }
-    this.alert('alert', `The backup failed: ${message}`)
+    const { message } = error
+    const cause = textOfError(error)
+    this.failure = { at: clock.now(), ...wording(cause) }
+    this.alert('alert', msg`The backup failed: ${cause}`)
     logger.error({ err: error }, 'backup failed')
     const { nodeId: node } = folder.identity
     await proposer

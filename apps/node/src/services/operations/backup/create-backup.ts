@@ -9,8 +9,10 @@
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
-import { HoldfastError } from '@holdfast/api/contract/errors'
+import { HoldfastError, TextError, textOfError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import { sizeText } from '@holdfast/api/contract/size-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { SnapshotSource } from '../../../peer/snapshot-sender.ts'
 import { diskBounds, diskSpace } from '../../../platform/disk.ts'
 import { ensureDir } from '../../../platform/files.ts'
@@ -56,7 +58,7 @@ export interface CreatedBackup extends WrittenBackup {
 /** Attached files may have been re-encrypted for keys that the backup lacks. It was discarded, and must be repeated. */
 export class KeysReplacedError extends HoldfastError {
   constructor() {
-    super('conflict', 'The file key and the backup key were replaced during the backup.')
+    super('conflict', msg`The file key and the backup key were replaced during the backup.`)
   }
 }
 
@@ -107,7 +109,7 @@ export async function createBackup(request: CreateRequest): Promise<CreatedBacku
   } catch (error) {
     await sweepTemporary(folder, about.node.id).catch(() => {})
     if (request.signal.aborted)
-      throw new HoldfastError('shutting-down', 'This node is shutting down; the backup was cancelled.')
+      throw new HoldfastError('shutting-down', msg`This node is shutting down; the backup was cancelled.`)
     throw asRefusal(error, folder)
   } finally {
     copy.release()
@@ -137,7 +139,7 @@ async function checkRoom({ folder, clusterFile, space = diskSpace }: CreateReque
   if (freeBytes >= needed) return
   throw new HoldfastError(
     'disk-full',
-    `The backup may need ${sizeText(needed)}, but ${folder} has only ${sizeText(freeBytes)} free. Delete old backups, keep fewer, or set backupDir to another disk.`,
+    msg`The backup may need ${sizeText(needed)}, but ${folder} has only ${sizeText(freeBytes)} free. Delete old backups, keep fewer, or set backupDir to another disk.`,
   )
 }
 
@@ -151,13 +153,13 @@ export function writeInThread(
       name: 'holdfast-backup',
     })
     let result: WrittenBackup | null = null
-    let failure: Error = new Error('the backup thread exited unexpectedly')
-    const end = (why: string) => {
-      failure = new Error(why)
+    let failure: Error = new TextError(msg`the backup thread exited unexpectedly`)
+    const end = (why: Text) => {
+      failure = new TextError(why)
       void worker.terminate()
     }
-    const abort = () => end('the backup was cancelled')
-    const timer = setTimeout(() => end(`the backup timed out after ${writeMs / 3600_000} hours`), writeMs)
+    const abort = () => end(msg`the backup was cancelled`)
+    const timer = setTimeout(() => end(msg`the backup timed out after ${writeMs / 3600_000} hours`), writeMs)
     signal.addEventListener('abort', abort)
     if (signal.aborted) abort()
     worker.on('message', (message: FromBackupThread) => {
@@ -182,26 +184,30 @@ const notAllowed = new Set(['EACCES', 'EPERM'])
 
 function asRefusal(error: unknown, folder: string): HoldfastError {
   if (error instanceof HoldfastError) return error
-  const { code, message } = error as NodeJS.ErrnoException
+  const { code } = error as NodeJS.ErrnoException
   if (code === 'ENOSPC' || code === 'EDQUOT')
     return new HoldfastError(
       'disk-full',
-      `The disk for ${folder} is out of space or inodes (check df -h and df -i). Delete old backups, keep fewer, or set backupDir to another disk.`,
+      msg`The disk for ${folder} is out of space or inodes (check df -h and df -i). Delete old backups, keep fewer, or set backupDir to another disk.`,
       { cause: error },
     )
   if (code === 'EROFS')
     return new HoldfastError(
       'conflict',
-      `The node cannot write to ${folder} (${code}). Give the hardened unit or container write access to it (see docs/operating/backup.md), or check dmesg: the kernel may have remounted a failing disk read-only.`,
+      msg`The node cannot write to ${folder} (${code}). Give the hardened unit or container write access to it (see docs/operating/backup.md), or check dmesg: the kernel may have remounted a failing disk read-only.`,
       { cause: error },
     )
   if (code !== undefined && notAllowed.has(code))
     return new HoldfastError(
       'conflict',
-      `The node cannot write to ${folder} (${code}). Make the user that runs the node the owner of the folder (see docs/operating/backup.md).`,
+      msg`The node cannot write to ${folder} (${code}). Make the user that runs the node the owner of the folder (see docs/operating/backup.md).`,
       { cause: error },
     )
-  return new HoldfastError('internal', `The backup could not be written to ${folder}: ${message}.`, {
-    cause: error,
-  })
+  return new HoldfastError(
+    'internal',
+    msg`The backup could not be written to ${folder}: ${textOfError(error)}.`,
+    {
+      cause: error,
+    },
+  )
 }

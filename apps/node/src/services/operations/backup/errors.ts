@@ -1,3 +1,6 @@
+import { TextError } from '@holdfast/api/contract/errors'
+import type { Text } from '@holdfast/api/contract/text-fields'
+
 /**
  * `altered`: not what was written · `cut-off`: its end is missing · `not-a-backup` · `newer` · `wrong-key` · `unsound` ·
  * `unsigned` · `forged`: its signature is not the facility's.
@@ -13,9 +16,9 @@ export type BackupFault =
   | 'forged'
 
 /** A backup file that cannot be used; the message is one line that names the file, what is wrong, and what to do. */
-export class BackupError extends Error {
+export class BackupError extends TextError {
   readonly fault: BackupFault
-  constructor(fault: BackupFault, message: string, options?: ErrorOptions) {
+  constructor(fault: BackupFault, message: Text, options?: ErrorOptions) {
     super(message, options)
     this.name = 'BackupError'
     this.fault = fault

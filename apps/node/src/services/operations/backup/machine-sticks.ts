@@ -1,7 +1,10 @@
 /** What root does with backups and sticks: for the daemon, for a stick that was plugged in, and for a person at the screen. */
 import { open, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
+import { textOfError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import { recoveryKeysIn } from '@holdfast/api/contract/recovery-key-text'
+import { type Text, withTexts } from '@holdfast/api/contract/text-fields'
 import { uploadChunkBytes } from '@holdfast/api/contract/uploads'
 import type { LocalNode } from '../../../machine/local-node.ts'
 import type { AppliancePaths } from '../../../machine/paths.ts'
@@ -63,17 +66,16 @@ export class MachineSticks {
     try {
       const stick = (await findSticks(this.#run)).find(({ label }) => label === backupStickLabel)
       if (stick === undefined)
-        throw new StickError(`No USB stick labelled ${backupStickLabel} was found. Plug it in.`)
+        throw new StickError(msg`No USB stick labelled ${backupStickLabel} was found. Plug it in.`)
       const { file, sha256, about, withoutFiles } = await this.copyNewest(stick, made)
       const { createdAt, index } = about
       return {
         at: at(),
-        problem: null,
-        withoutFiles,
+        ...withTexts({ problem: null, withoutFiles }),
         copied: { file, sha256, createdAt, index, place: stick.label },
       }
     } catch (error) {
-      return { at: at(), problem: (error as Error).message, withoutFiles: null, copied: null }
+      return { at: at(), ...withTexts({ problem: textOfError(error), withoutFiles: null }), copied: null }
     }
   }
 
@@ -87,7 +89,7 @@ export class MachineSticks {
    * @returns it, and why the copy is without its files of messages; null: they are there, or it has none
    * @throws StickError, BackupError
    */
-  async copyNewest({ device }: Stick, made?: string): Promise<FoundBackup & { withoutFiles: string | null }> {
+  async copyNewest({ device }: Stick, made?: string): Promise<FoundBackup & { withoutFiles: Text | null }> {
     const own = (await wholeBackups(this.#backups)).toSorted((a, b) => laterFirst(a.about, b.about))
     const newest = own.find(({ file }) => file === made) ?? own[0]
     if (newest === undefined)

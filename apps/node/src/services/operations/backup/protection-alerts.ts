@@ -1,13 +1,14 @@
 /** Alerts for unprotected data. They are warnings, because the node itself works: `holdfast doctor` fails only on the level `alert`. */
 import { type BackupTarget, targetLocation } from '@holdfast/api/contract/backup-target'
 import type { BackupSchedule } from '@holdfast/api/contract/backups'
+import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Alerts } from '../../../platform/alerts.ts'
 
 const hourMs = 3600_000
 /** The age of a facility from which it should have a backup. */
 const graceMs = hourMs
-const drillText =
-  'This node is a restore drill: backup copies, alert mail, outgoing webhooks, audit forwarding and discovery are paused. If it replaces the live node, end the drill on the Backups page, or run: holdfast backup end-drill'
+const drillText = msg`This node is a restore drill: backup copies, alert mail, outgoing webhooks, audit forwarding and discovery are paused. If it replaces the live node, end the drill on the Backups page, or run: holdfast backup end-drill`
 
 export interface Protection {
   now: number
@@ -21,9 +22,9 @@ export interface Protection {
   /** The later of the newest off-node backup and the last change of the target. */
   copiedAt: number
   /** The reason for this node's last failed copy. */
-  copyProblem: string | null
+  copyProblem: Text | null
   /** Problems that did not prevent this node's last copy. */
-  copyWarnings: readonly string[]
+  copyWarnings: readonly Text[]
   isDrill: boolean
 }
 
@@ -41,25 +42,27 @@ export function updateProtectionAlerts(alerts: Pick<Alerts, 'raise' | 'clear'>, 
   }
 }
 
-function missing({ now, leads, setUpAt, hasKey, hasBackup }: Protection): string | null {
+function missing({ now, leads, setUpAt, hasKey, hasBackup }: Protection): NodeText | null {
   if (!leads || hasBackup || now - setUpAt < graceMs) return null
-  return `The facility has no backup. ${hasKey ? 'Create one now.' : 'Create a backup key to start daily backups.'}`
+  return hasKey
+    ? msg`The facility has no backup. Create one now.`
+    : msg`The facility has no backup. Create a backup key to start daily backups.`
 }
 
-function copyFailed({ target, copyProblem }: Protection): string | null {
+function copyFailed({ target, copyProblem }: Protection): NodeText | null {
   if (target === null || copyProblem === null) return null
-  return `The latest backup was not copied to ${targetLocation(target)}. ${copyProblem}`
+  return msg`The latest backup was not copied to ${targetLocation(target)}. ${copyProblem}`
 }
 
-function copyWarning({ target, copyWarnings }: Protection): string | null {
+function copyWarning({ target, copyWarnings }: Protection): NodeText | null {
   if (target === null || copyWarnings.length === 0) return null
-  return `Backups are copied to ${targetLocation(target)}, but need attention. ${copyWarnings.join(' ')}`
+  return msg`Backups are copied to ${targetLocation(target)}, but need attention. ${joinTexts(copyWarnings)}`
 }
 
 /** Independent of this node's failures, so that every leader reaches the same result. */
-function copyOverdue({ now, leads, schedule, target, copiedAt, isDrill }: Protection): string | null {
+function copyOverdue({ now, leads, schedule, target, copiedAt, isDrill }: Protection): NodeText | null {
   if (target === null || !leads || isDrill || schedule.kind === 'off') return null
   const overdueHours = 2 * (schedule.kind === 'daily' ? 24 : schedule.every)
   if (now - copiedAt <= overdueHours * hourMs) return null
-  return `The backup copy on ${targetLocation(target)} is overdue: none is newer than ${overdueHours} hours. Check the backups and the target.`
+  return msg`The backup copy on ${targetLocation(target)} is overdue: none is newer than ${overdueHours} hours. Check the backups and the target.`
 }

@@ -1,5 +1,7 @@
 /** Has each new backup copied to the stick for backups by root, and tells when that does not work. */
 import type { BackupCopy } from '@holdfast/api/contract/backups'
+import { msg } from '@holdfast/api/contract/node-text'
+import { type Text, textOf } from '@holdfast/api/contract/text-fields'
 import type { AppliancePaths } from '../../../machine/paths.ts'
 import { runningSlot } from '../../../machine/release.ts'
 import { backupStickLabel, requestStick, stickAnswer } from '../../../machine/stick-request.ts'
@@ -33,7 +35,7 @@ export class StickCopies {
     const last = stickAnswer(options.paths, 'copy')
     if (last?.problem !== null) return
     this.#seen = last.at
-    this.#reportFiles(last.withoutFiles)
+    this.#reportFiles(textOf(last, 'withoutFiles'))
   }
 
   /** Asks for a copy of the backup that was just made. */
@@ -55,17 +57,25 @@ export class StickCopies {
     this.#seen = answer.at
     if (answer.copied !== null) {
       logger.info({ file: answer.copied.file }, 'backup copied to the USB stick')
-      this.#reportFiles(answer.withoutFiles)
+      this.#reportFiles(textOf(answer, 'withoutFiles'))
       copied({ ...answer.copied, to: 'stick' })
     } else if (isOn()) {
       logger.warn({ reason: answer.problem }, 'the backup was not copied to the USB stick')
-      alerts.raise('alert', alertCode, `The latest backup was not copied to the USB stick: ${answer.problem}`)
+      alerts.raise(
+        'alert',
+        alertCode,
+        msg`The latest backup was not copied to the USB stick: ${textOf(answer, 'problem') ?? ''}`,
+      )
     }
   }
 
-  #reportFiles(withoutFiles: string | null): void {
-    const message = `The latest backup was copied to the USB stick without attached files: ${withoutFiles}`
+  #reportFiles(withoutFiles: Text | null): void {
     if (withoutFiles === null) this.#o.alerts.clear(alertCode)
-    else this.#o.alerts.raise('warning', alertCode, message)
+    else
+      this.#o.alerts.raise(
+        'warning',
+        alertCode,
+        msg`The latest backup was copied to the USB stick without attached files: ${withoutFiles}`,
+      )
   }
 }

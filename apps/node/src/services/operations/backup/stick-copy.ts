@@ -9,7 +9,10 @@ import { createHash } from 'node:crypto'
 import { rmSync, statfsSync } from 'node:fs'
 import { open, readdir, rename } from 'node:fs/promises'
 import { join } from 'node:path'
+import { TextError, textOfError } from '@holdfast/api/contract/errors'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { sizeText } from '@holdfast/api/contract/size-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import { syncFolder } from '../../../platform/files.ts'
 import { lengthOfAll, type Place, readParts, wholeBackup } from './backup-files.ts'
 import { BackupError } from './errors.ts'
@@ -27,8 +30,8 @@ const temporary = '.holdfast-copy.tmp'
 const fatType = 0x4d44
 const fatFileBytes = 2 ** 32 - 1
 
-export class StickError extends Error {
-  constructor(message: string, options?: ErrorOptions) {
+export class StickError extends TextError {
+  constructor(message: Text, options?: ErrorOptions) {
     super(message, options)
     this.name = 'StickError'
   }
@@ -59,7 +62,7 @@ export async function wholeBackups(folder: string): Promise<FoundBackup[]> {
 export async function copyToStick(
   backup: FoundBackup,
   { from, to }: { from: string; to: string },
-): Promise<string | null> {
+): Promise<Text | null> {
   rmSync(join(to, temporary), { force: true })
   const parts = await wholeBackup(join(from, backup.file), backup)
   try {
@@ -69,7 +72,7 @@ export async function copyToStick(
     if (parts.length === 1 || !(error instanceof StickError)) throw error
     // Messages matter more than their files.
     await bring(backup, parts.slice(0, 1), to)
-    return error.message
+    return textOfError(error)
   }
 }
 
@@ -111,7 +114,7 @@ export async function checkCopy(
   if ((await hashOf(files)) !== (await hashOf([copied])))
     throw new BackupError(
       'altered',
-      `The attached files in ${backup.file} on the USB stick differ from those on the node. Use another stick.`,
+      msg`The attached files in ${backup.file} on the USB stick differ from those on the node. Use another stick.`,
     )
 }
 
@@ -132,7 +135,7 @@ function makeRoom(bytes: number, to: string, own: readonly FoundBackup[]): void 
   if (statfsSync(to).type === fatType && bytes > fatFileBytes) throw new StickError(reasons.EFBIG)
   if (free() + old.reduce((sum, each) => sum + each.bytes, 0) < needed)
     throw new StickError(
-      `The USB stick is full: the backup needs ${sizeText(bytes)}, but only ${sizeText(free())} is free. Delete other files, or use a larger stick.`,
+      msg`The USB stick is full: the backup needs ${sizeText(bytes)}, but only ${sizeText(free())} is free. Delete other files, or use a larger stick.`,
     )
   while (free() < needed) {
     const oldest = old.pop()
@@ -142,16 +145,16 @@ function makeRoom(bytes: number, to: string, own: readonly FoundBackup[]): void 
 }
 
 const reasons = {
-  EFBIG: 'The USB stick uses FAT32, which cannot store files of 4 GB or more. Format it with exFAT.',
-  EROFS: 'The USB stick is read-only. Turn off its write protection, or use another stick.',
-  ENOSPC: 'The USB stick ran out of space while the backup was being written. Use a larger stick.',
-  EIO: 'The USB stick reports I/O errors. Use another stick.',
+  EFBIG: msg`The USB stick uses FAT32, which cannot store files of 4 GB or more. Format it with exFAT.`,
+  EROFS: msg`The USB stick is read-only. Turn off its write protection, or use another stick.`,
+  ENOSPC: msg`The USB stick ran out of space while the backup was being written. Use a larger stick.`,
+  EIO: msg`The USB stick reports I/O errors. Use another stick.`,
 }
 
 function asStickError(error: unknown): StickError {
   const { code, message } = error as NodeJS.ErrnoException
-  const known = (reasons as Record<string, string>)[code ?? '']
-  return new StickError(known ?? `Writing to the USB stick failed: ${message}.`, {
+  const known = (reasons as Record<string, NodeText>)[code ?? '']
+  return new StickError(known ?? msg`Writing to the USB stick failed: ${message}.`, {
     cause: error,
   })
 }

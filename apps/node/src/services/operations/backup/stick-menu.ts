@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { contentText, unsignedBackupText } from '@holdfast/api/contract/backups'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { recoveryKeyCharacters } from '@holdfast/api/contract/recovery-key-text'
 import type { BackupFacts, RestoreProgress } from '@holdfast/api/contract/restore'
 import { sizeText } from '@holdfast/api/contract/size-text'
@@ -46,7 +47,7 @@ async function copy(sticks: MachineSticks, { ask, tell, write }: Dialogue): Prom
   if (stick === null) return
   write('Copying and verifying the latest backup. This takes a few minutes.')
   const { file, withoutFiles } = await sticks.copyNewest(stick)
-  const lack = withoutFiles === null ? '' : ` Attached files were omitted: ${withoutFiles}`
+  const lack = withoutFiles === null ? '' : ` Attached files were omitted: ${inEnglish(withoutFiles)}`
   await tell(`${file} was copied and verified. You can remove the USB stick.${lack}`)
 }
 

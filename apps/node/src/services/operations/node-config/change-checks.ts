@@ -4,6 +4,8 @@ import { isIP } from 'node:net'
 import type { NetworkInterfaceInfo } from 'node:os'
 import type { Platform } from '@holdfast/api/contract/node-config'
 import { inEnglish } from '@holdfast/api/contract/node-text'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Config, ConfigKey } from '../../../config/config.ts'
 import { ownInterfaces } from '../../../platform/addresses.ts'
 import { listenProblem, probeTcpPort } from '../../../platform/listen-problem.ts'
@@ -40,29 +42,29 @@ export interface ChangeContext {
 }
 
 /** Why `next[key]` must not be saved; null: it may. */
-export async function changeProblem(key: ConfigKey, context: ChangeContext): Promise<string | null> {
+export async function changeProblem(key: ConfigKey, context: ChangeContext): Promise<Text | null> {
   const { running, next } = context
   const clash = portsByTransport
     .filter((keys) => keys.includes(key) && next[key] !== 0)
     .flat()
     .find((other) => other !== key && next[other] === next[key])
   if (clash !== undefined)
-    return `Port ${next[key]} is already in use by the setting ${clash}. Choose another port.`
+    return msg`Port ${String(next[key])} is already in use by the setting ${clash}. Choose another port.`
   if (next[key] === running[key]) return null
   return lockoutProblem(key, context) ?? (await bindProblem(key, context))
 }
 
-function lockoutProblem(key: ConfigKey, { next, connections, client }: ChangeContext): string | null {
+function lockoutProblem(key: ConfigKey, { next, connections, client }: ChangeContext): NodeText | null {
   if (key === 'host') return hostProblem(next.host, client)
   if (key === 'port' && next.port === 0)
-    return 'Port 0 picks a different port at each start, which would lock you out. Choose a fixed port.'
+    return msg`Port 0 picks a different port at each start, which would lock you out. Choose a fixed port.`
   if (key === 'port' && blockedByBrowsers.has(next.port))
-    return `Browsers refuse to connect to port ${next.port}, which would lock you out. Choose another port.`
+    return msg`Browsers refuse to connect to port ${next.port}, which would lock you out. Choose another port.`
   const minimum = connections + spareConnections
   if (key === 'maxConnections' && next[key] < minimum)
-    return `A limit of ${next[key]} could lock you out. Allow at least ${minimum} connections.`
+    return msg`A limit of ${next[key]} could lock you out. Allow at least ${minimum} connections.`
   if (key === 'maxConnectionsPerAddress' && next[key] > 0 && next[key] < browserConnections)
-    return `A limit of ${next[key]} could lock you out. Allow at least ${browserConnections} connections, or 0 for no limit.`
+    return msg`A limit of ${next[key]} could lock you out. Allow at least ${browserConnections} connections, or 0 for no limit.`
   return null
 }
 
@@ -73,16 +75,19 @@ export function hostProblem(
   own: readonly Pick<NetworkInterfaceInfo, 'address' | 'cidr' | 'internal'>[] = Object.values(
     ownInterfaces(),
   ).flatMap((list) => list ?? []),
-): string | null {
+): NodeText | null {
   if (host === '::') return null
   if (isIP(host) === 0)
-    return 'The setting host must be an IP address of this machine, or :: for all addresses.'
-  const lockout = `Listening only on ${host} could lock you out${client === null ? '' : `: you are connected from ${client}`}. Use :: for all addresses.`
+    return msg`The setting host must be an IP address of this machine, or :: for all addresses.`
+  const lockout =
+    client === null
+      ? msg`Listening only on ${host} could lock you out. Use :: for all addresses.`
+      : msg`Listening only on ${host} could lock you out: you are connected from ${client}. Use :: for all addresses.`
   if (client !== null && isIP(client) !== isIP(host)) return lockout
   if (host === '0.0.0.0') return null
   const card = own.find(({ address }) => address === host)
   if (card === undefined)
-    return `This machine does not have the address ${host}, so the node would not start.`
+    return msg`This machine does not have the address ${host}, so the node would not start.`
   if (client === null || card.internal !== isLoopback(client)) return lockout
   const isOnlyAddress = own.every(
     (other) => other === card || other.internal || isIP(other.address) !== isIP(host),
@@ -90,10 +95,7 @@ export function hostProblem(
   return isOnlyAddress || new Networks([card.cidr ?? host]).has(client) ? null : lockout
 }
 
-async function bindProblem(
-  key: ConfigKey,
-  { running, next, platform }: ChangeContext,
-): Promise<string | null> {
+async function bindProblem(key: ConfigKey, { running, next, platform }: ChangeContext): Promise<Text | null> {
   if (key !== 'host' && !startPorts.includes(key)) return null
   const host = key === 'etcdPort' ? '127.0.0.1' : next.host
   // The node itself holds its current port, so a new address is tried with any free one.
@@ -102,6 +104,6 @@ async function bindProblem(
     await probeTcpPort(host, port)
     return null
   } catch (error) {
-    return inEnglish(listenProblem(error, { host, port, platform }))
+    return listenProblem(error, { host, port, platform })
   }
 }

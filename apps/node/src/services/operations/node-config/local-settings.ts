@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { HoldfastError } from '@holdfast/api/contract/errors'
+import { HoldfastError, textOfError } from '@holdfast/api/contract/errors'
 import {
   type InputKey,
   inputKinds,
@@ -10,6 +10,8 @@ import {
   type SettingValue,
   settingText,
 } from '@holdfast/api/contract/node-config'
+import { msg } from '@holdfast/api/contract/node-text'
+import { textOf, withTexts } from '@holdfast/api/contract/text-fields'
 import * as z from 'zod'
 import {
   type Config,
@@ -65,13 +67,13 @@ export class LocalSettings {
     return { ...this.#running }
   }
 
-  async list(): Promise<Pick<NodeConfigView, 'settings' | 'fileError'>> {
+  async list(): Promise<Pick<NodeConfigView, 'settings' | 'fileError' | 'texts'>> {
     const rows = (stored: StoredSettings | null) => configKeys.map((key) => this.#row(key, stored))
     try {
       return { settings: rows(await this.#o.settingsFile.read()), fileError: null }
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error
-      return { settings: rows(null), fileError: error.message }
+      return { settings: rows(null), ...withTexts({ fileError: textOfError(error) }) }
     }
   }
 
@@ -82,22 +84,28 @@ export class LocalSettings {
   async set({ key: name, value, expected }: SettingChange, client: string | null): Promise<AppliedChange> {
     const key = configKeys.find((each) => each === name)
     if (key === undefined)
-      throw new HoldfastError('not-found', `There is no setting ${name}. Settings: ${configKeys.join(', ')}.`)
+      throw new HoldfastError(
+        'not-found',
+        msg`There is no setting ${name}. Settings: ${configKeys.join(', ')}.`,
+      )
     if (this.#o.updates.current()?.phase === 'trial')
       throw new HoldfastError(
         'busy',
-        'The node is running an update on trial. Change its settings after the update is confirmed.',
+        msg`The node is running an update on trial. Change its settings after the update is confirmed.`,
       )
     using _turn = await this.#turns.take('file')
     const stored = await this.#o.settingsFile.read().catch(rejectInvalid)
     const before = this.#row(key, stored)
     if (before.locked)
-      throw new HoldfastError('bad-request', `The setting ${key} is locked. ${before.lockReason}`)
+      throw new HoldfastError(
+        'bad-request',
+        msg`The setting ${key} is locked. ${textOf(before, 'lockReason') ?? ''}`,
+      )
     const current = settingText(before.configured)
     if (expected !== undefined && expected !== current)
       throw new HoldfastError(
         'conflict',
-        `Someone else changed ${key} to "${current}" in the meantime. Your change was not saved.`,
+        msg`Someone else changed ${key} to "${current}" in the meantime. Your change was not saved.`,
       )
     const next = withValue(stored, key, value)
     const problem = await changeProblem(key, {
@@ -145,7 +153,7 @@ export class LocalSettings {
       default: byDefault,
       source: override ?? (isInFile ? 'file' : 'default'),
       locked: reason !== null,
-      lockReason: reason,
+      ...withTexts({ lockReason: reason }),
       restartPending: override === null && !isPicked && !isDeepStrictEqual(value, next),
       appliesImmediately: key === 'logLevel' || isInput(key),
       choices: schema instanceof z.ZodEnum ? schema.options.map(String) : null,
@@ -170,14 +178,14 @@ function withValue({ layers }: StoredSettings, key: ConfigKey, text: string | nu
 
 function rejectInvalid(error: unknown): never {
   throw error instanceof ConfigError
-    ? new HoldfastError('bad-request', error.message, { cause: error })
+    ? new HoldfastError('bad-request', textOfError(error), { cause: error })
     : error
 }
 
 function rejectUnwritable(error: NodeJS.ErrnoException): never {
   throw new HoldfastError(
     error.code === 'ENOSPC' ? 'disk-full' : 'read-only',
-    `The setting was not changed, because ${settingsFileName} cannot be written (${error.code ?? error.message}).`,
+    msg`The setting was not changed, because ${settingsFileName} cannot be written (${error.code ?? error.message}).`,
     { cause: error },
   )
 }

@@ -1,5 +1,6 @@
 /** Which settings the API may change. */
 import type { Platform } from '@holdfast/api/contract/node-config'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { type ConfigKey, flagName, settingsFileName, variableName } from '../../../config/config.ts'
 
 export interface NodeFacts {
@@ -11,58 +12,60 @@ export interface NodeFacts {
   hasEdges: boolean
 }
 
-type Lock = (node: NodeFacts) => string | null
+type Lock = (node: NodeFacts) => NodeText | null
 
 const open: Lock = () => null
 
 const onMachine =
-  (risk: string): Lock =>
+  (risk: NodeText): Lock =>
   ({ platform }) =>
     platform === 'appliance'
-      ? `${risk} The appliance does not allow changing it.`
-      : `${risk} Set it on the machine, with a flag, a variable or ${settingsFileName}.`
+      ? msg`${risk} The appliance does not allow changing it.`
+      : msg`${risk} Set it on the machine, with a flag, a variable or ${settingsFileName}.`
 
 const applianceFirewall: Lock = ({ platform }) =>
-  platform === 'appliance' ? 'The appliance’s firewall allows only this port.' : null
+  platform === 'appliance' ? msg`The appliance’s firewall allows only this port.` : null
 
 const clusterPort: Lock = (node) =>
   node.isMember
-    ? 'The other cluster nodes connect to this port. Set it before the node joins a cluster.'
+    ? msg`The other cluster nodes connect to this port. Set it before the node joins a cluster.`
     : applianceFirewall(node)
 
-const input: Lock = ({ hasInputs }) => (hasInputs ? null : 'Gateways have no inputs.')
+const input: Lock = ({ hasInputs }) => (hasInputs ? null : msg`Gateways have no inputs.`)
 
 /** Total, so that a new setting does not compile until it is classified. */
 const locks: Record<ConfigKey, Lock> = {
-  dataDir: onMachine('This folder holds the node’s keys and databases.'),
-  backupDir: onMachine('The node reads, writes and deletes files in this folder.'),
-  services: onMachine('The processes of a node must be changed together.'),
-  gatewayCodeFile: onMachine('The node reads this file and joins the facility that it names.'),
-  setupFile: onMachine('The node reads this file as a secret.'),
-  clusterNodes: onMachine('An empty node joins the facility of these nodes.'),
-  uiDir: onMachine('The node serves the files in this folder without a sign-in.'),
-  etcdPath: onMachine('The node runs this program.'),
-  clamdSocket: onMachine('The node sends every uploaded file to this socket.'),
-  metricsTokenFile: onMachine('The node reads this file as a secret.'),
-  tlsCertFile: onMachine('The node sends this file to every client.'),
-  tlsKeyFile: onMachine('The node reads this file as a secret.'),
-  tlsNames: onMachine('The names must match the certificate file.'),
+  dataDir: onMachine(msg`This folder holds the node’s keys and databases.`),
+  backupDir: onMachine(msg`The node reads, writes and deletes files in this folder.`),
+  services: onMachine(msg`The processes of a node must be changed together.`),
+  gatewayCodeFile: onMachine(msg`The node reads this file and joins the facility that it names.`),
+  setupFile: onMachine(msg`The node reads this file as a secret.`),
+  clusterNodes: onMachine(msg`An empty node joins the facility of these nodes.`),
+  uiDir: onMachine(msg`The node serves the files in this folder without a sign-in.`),
+  etcdPath: onMachine(msg`The node runs this program.`),
+  clamdSocket: onMachine(msg`The node sends every uploaded file to this socket.`),
+  metricsTokenFile: onMachine(msg`The node reads this file as a secret.`),
+  tlsCertFile: onMachine(msg`The node sends this file to every client.`),
+  tlsKeyFile: onMachine(msg`The node reads this file as a secret.`),
+  tlsNames: onMachine(msg`The names must match the certificate file.`),
   port: (node) => {
     if (node.platform === 'container')
-      return 'The container publishes this port. Change its port mapping instead.'
-    if (node.hasEdges) return onMachine('Edge nodes connect to this port.')(node)
+      return msg`The container publishes this port. Change its port mapping instead.`
+    if (node.hasEdges) return onMachine(msg`Edge nodes connect to this port.`)(node)
     return applianceFirewall(node)
   },
   host: ({ platform, isMember, hasEdges }) => {
     if (platform === 'appliance')
-      return 'The appliance listens on all addresses. Change them on the Network tab.'
+      return msg`The appliance listens on all addresses. Change them on the Network tab.`
     if (platform === 'container')
-      return 'The container runtime assigns the address. Change its port mapping instead.'
-    return isMember || hasEdges ? `Other nodes connect to this address. Set it in ${settingsFileName}.` : null
+      return msg`The container runtime assigns the address. Change its port mapping instead.`
+    return isMember || hasEdges
+      ? msg`Other nodes connect to this address. Set it in ${settingsFileName}.`
+      : null
   },
   clusterAddress: ({ isMember }) =>
     isMember
-      ? 'The other cluster nodes connect to this address. See “Change a node’s address” in the manual.'
+      ? msg`The other cluster nodes connect to this address. See “Change a node’s address” in the manual.`
       : null,
   peerPort: clusterPort,
   raftPort: clusterPort,
@@ -72,7 +75,7 @@ const locks: Record<ConfigKey, Lock> = {
   snmpPort: input,
   smtpPort: input,
   mqttPort: input,
-  fileCacheMb: ({ hasFileCache }) => (hasFileCache ? null : 'Only edge nodes have a file cache.'),
+  fileCacheMb: ({ hasFileCache }) => (hasFileCache ? null : msg`Only edge nodes have a file cache.`),
   publicPort: open,
   publicNames: open,
   logLevel: open,
@@ -94,8 +97,8 @@ export function lockReason(
   key: ConfigKey,
   override: 'flag' | 'variable' | null,
   node: NodeFacts,
-): string | null {
-  if (override === 'flag') return `The flag ${flagName(key)} sets this value.`
-  if (override === 'variable') return `The environment variable ${variableName(key)} sets this value.`
+): NodeText | null {
+  if (override === 'flag') return msg`The flag ${flagName(key)} sets this value.`
+  if (override === 'variable') return msg`The environment variable ${variableName(key)} sets this value.`
   return locks[key](node)
 }

@@ -18,6 +18,7 @@ import {
 } from '@holdfast/api/contract/node-config'
 import { nodeSettingRefusal } from '@holdfast/api/contract/permissions/accounts'
 import { demand } from '@holdfast/api/contract/permissions/refusal'
+import { textOf, withTexts } from '@holdfast/api/contract/text-fields'
 import * as z from 'zod'
 import type { Config } from '../../../config/config.ts'
 import { readEnvironment } from '../../../config/env.ts'
@@ -130,12 +131,13 @@ function defineOperations(options: NodeConfigOptions, intake: Inputs | null) {
         intake &&
         inputKeys.map((key) => {
           const row = rows.find((each) => each.key === key)
+          const port = intake.ports.stateOf(key)
           return {
             key,
-            ...intake.ports.stateOf(key),
+            ...port,
             ...intake.activity.of(inputKinds[key].protocol),
             configuredPort: Number(row?.configured ?? 0),
-            lockReason: row?.lockReason ?? null,
+            ...withTexts({ error: port.error, lockReason: row ? textOf(row, 'lockReason') : null }),
           }
         }),
     }

@@ -1,4 +1,5 @@
 import type { Pace } from '@holdfast/api/contract/overview'
+import { withTexts } from '@holdfast/api/contract/text-fields'
 import { type Stage, type StageTimes, stages } from '../../../log/stage-times.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Histogram } from '../../../platform/histogram.ts'
@@ -58,7 +59,7 @@ export class PaceMeter {
         : (Object.fromEntries(means.map(([stage, ms]) => [stage, ms ?? 0])) as Record<Stage, number>),
       members: this.#o.members(),
     }
-    return { ...pace, slow: whatIsSlow(pace) }
+    return { ...pace, ...withTexts({ slow: whatIsSlow(pace) }) }
   }
 
   #sums(): Sums {

@@ -1,10 +1,11 @@
 import { rmdir } from 'node:fs/promises'
+import { joinTexts, msg } from '@holdfast/api/contract/node-text'
 import type { Authority } from '../../../data/authority.ts'
 import type { Host } from '../../../data/host.ts'
 import { keptFor } from '../../../data/incidents.ts'
 import { keyUses } from '../../../machine/boot/key-uses.ts'
 import type { AppliancePaths } from '../../../machine/paths.ts'
-import { utc } from '../../../platform/alerts.ts'
+import { utcValue } from '../../../platform/alerts.ts'
 import { systemActor } from '../../../state/commands.ts'
 
 /**
@@ -20,12 +21,12 @@ export async function reportKeyUses(
   for (const { place, at } of uses) {
     const event =
       place === 'boot'
-        ? `The disk was unlocked with its recovery key at ${utc(at)}, so its TPM or machine has changed.`
-        : `The console was unlocked with the disk recovery key at ${utc(at)}.`
+        ? msg`The disk was unlocked with its recovery key at ${utcValue(at)}, so its TPM or machine has changed.`
+        : msg`The console was unlocked with the disk recovery key at ${utcValue(at)}.`
     incidents.report({
       level: 'warning',
       code: `disk-key-used:${place}`,
-      message: `${event} If this is unexpected, check who can access that machine.`,
+      message: joinTexts([event, msg`If this is unexpected, check who can access that machine.`]),
       keepMs: keptFor.week,
     })
   }

@@ -7,6 +7,7 @@ import {
   type NodeSecurity,
   securityLimits,
 } from '@holdfast/api/contract/security'
+import { limitText, withTexts } from '@holdfast/api/contract/text-fields'
 import type { Config } from '../../../config/config.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
 import type { Parts } from '../../../data/part.ts'
@@ -21,7 +22,7 @@ import { type Served, servedCertificate } from './site-certificate.ts'
 
 export type NodeNetwork = Pick<
   NodeSecurity,
-  'certificateExpiresAt' | 'siteCertificate' | 'certificateFileError' | 'ports' | 'destinations'
+  'certificateExpiresAt' | 'siteCertificate' | 'certificateFileError' | 'texts' | 'ports' | 'destinations'
 >
 
 export interface NodeNetworkOptions {
@@ -53,6 +54,7 @@ const destinations = (purpose: NodeDestination['purpose'], addresses: readonly s
 /** @param coreUrls of an edge node */
 export function nodeNetwork(options: NodeNetworkOptions, coreUrls: readonly string[] = []): NodeNetwork {
   const { folder, config, directory, standing } = options
+  const { fileError } = options.siteCertificate
   const { inputPorts, managedPort } = options.parts.status()
   const { discovery } = options.nodeSettings.read()
   const hasBeacon = discovery.enabled && discovery.beacon
@@ -63,7 +65,7 @@ export function nodeNetwork(options: NodeNetworkOptions, coreUrls: readonly stri
   return {
     certificateExpiresAt: validity(folder.trust.node.certificate).until,
     siteCertificate: servedCertificate(options.siteCertificate, options.clock.now()),
-    certificateFileError: options.siteCertificate.fileError?.slice(0, securityLimits.errorChars) ?? null,
+    ...withTexts({ certificateFileError: fileError && limitText(fileError, securityLimits.errorChars) }),
     ports: [
       ...httpsPorts(options.httpsPort(), managedPort),
       ...tcp('peer', isMember && config.peerPort),

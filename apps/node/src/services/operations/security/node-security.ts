@@ -1,3 +1,4 @@
+import { msg } from '@holdfast/api/contract/node-text'
 import { securityLimits } from '@holdfast/api/contract/security'
 import { readEnvironment } from '../../../config/env.ts'
 import type { Authority } from '../../../data/authority.ts'
@@ -30,14 +31,14 @@ export function nodeSecurityPart(
       alerts.raise(
         'warning',
         'disk-key-unsaved',
-        'No owner has saved the disk recovery key. Without it, a cleared or replaced TPM locks the disk permanently. An owner can save it on the Security page.',
+        msg`No owner has saved the disk recovery key. Without it, a cleared or replaced TPM locks the disk permanently. An owner can save it on the Security page.`,
       )
     else alerts.clear('disk-key-unsaved')
     if (validBootStatus(paths)?.encryption === 'recovery-key')
       alerts.raise(
         'alert',
         'disk-unlock',
-        'The TPM is missing or faulty, so the next boot will wait for the disk recovery key. Repair or replace the TPM, then reboot and type the key at the console.',
+        msg`The TPM is missing or faulty, so the next boot will wait for the disk recovery key. Repair or replace the TPM, then reboot and type the key at the console.`,
       )
     else alerts.clear('disk-unlock')
   }

@@ -1,6 +1,5 @@
 /** The facts about site certificates and ACME. */
 
-import { inEnglish } from '@holdfast/api/contract/node-text'
 import { redactUrl } from '@holdfast/api/contract/redact-url'
 import {
   type ListeningPort,
@@ -8,6 +7,7 @@ import {
   type SecurityNode,
   securityLimits,
 } from '@holdfast/api/contract/security'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Config } from '../../../config/config.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { coreScope } from '../../../state/site-certificate.ts'
@@ -56,7 +56,7 @@ export function certificateWarnings(
   directory: Directory,
   { id, kind }: Pick<SecurityNode, 'id' | 'kind'>,
   config: Pick<Config, 'failover'>,
-): string[] {
+): Text[] {
   const scope = kind === 'edge' ? id : coreScope
   const hasFiles = id in directory.settings.get('certificate.files')
   const chain = hasFiles ? undefined : siteCertificateOf(directory, scope).installed?.chain
@@ -65,5 +65,5 @@ export function certificateWarnings(
     ...outageFindings(directory, scope),
     ...orderFindings(directory, scope),
     ...coverageFindings(directory, scope, config),
-  ].map(({ message }) => inEnglish(message))
+  ].map(({ message }) => message)
 }

@@ -2,6 +2,7 @@ import type { Duplex } from 'node:stream'
 import { type EdgeView, type LineSettings, lineSettings } from '@holdfast/api/contract/edges'
 import { closeCodes } from '@holdfast/api/contract/frames'
 import { msg } from '@holdfast/api/contract/node-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Listeners } from '../../../../data/changes.ts'
 import type { Part } from '../../../../data/part.ts'
 import { type BundleSource, LinkStreams, type SiteLink } from '../../../../edge/link/link-streams.ts'
@@ -83,7 +84,7 @@ export interface EdgeLinksOptions extends EdgeRegistryOptions, Pick<ReplicatorOp
   logger: Logger
   versionGuard: VersionGuard
   /** Why this node takes no changes; null: it does. */
-  readOnly: () => string | null
+  readOnly: () => Text | null
   isReadOnlyMember: () => boolean
   /** Null in a cluster. */
   lost: Pick<LostEntries, 'heardOfEdge'> | null

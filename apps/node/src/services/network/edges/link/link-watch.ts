@@ -1,4 +1,5 @@
 import { closeCodes } from '@holdfast/api/contract/frames'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { WebSocket } from 'ws'
 import type { Clock } from '../../../../platform/clock.ts'
 
@@ -43,7 +44,7 @@ const lookMs = 1000
 export function leaveReadOnly(
   socket: Pick<WebSocket, 'close' | 'once'>,
   { isGateway }: { isGateway: boolean },
-  readOnly: () => string | null,
+  readOnly: () => Text | null,
 ): void {
   let forMs = 0
   closeWhen(socket, () => {

@@ -10,6 +10,9 @@
 import { Agent } from 'node:https'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { AcmeConfig } from '@holdfast/api/contract/certificate'
+import { TextError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Client, Order } from 'acme-client'
 import { loadX509 } from '../../../../trust/ca.ts'
 import { quote } from '../../../../trust/certificate-problem.ts'
@@ -50,7 +53,7 @@ export async function orderCertificate(options: OrderOptions): Promise<string> {
     return await runOrder(await openSession(options), options)
   } catch (cause) {
     if (options.signal.reason?.name !== 'TimeoutError') throw cause
-    throw new Error('The ACME server did not complete the order in time.', { cause })
+    throw new TextError(msg`The ACME server did not complete the order in time.`, { cause })
   }
 }
 
@@ -65,13 +68,13 @@ async function runOrder(session: Session, options: OrderOptions): Promise<string
   })
   let order = await client.createOrder({ identifiers: config.names.map((value) => ({ type: 'dns', value })) })
   if (order.authorizations.length > config.names.length)
-    throw new Error('The ACME server demands too many authorizations.')
+    throw new TextError(msg`The ACME server demands too many authorizations.`)
   const pending = (await client.getAuthorizations(order))
     .filter(({ status }) => status !== 'valid')
     .map(({ identifier: { value: name }, challenges }) => {
       const challenge = challenges.find(({ type }) => type === config.challenge)
       if (challenge === undefined)
-        throw new Error(`The ACME server does not offer ${config.challenge} for ${name}.`)
+        throw new TextError(msg`The ACME server does not offer ${config.challenge} for ${name}.`)
       return { name, challenge }
     })
   const answers = pending.map(async ({ name, challenge }) => ({
@@ -103,13 +106,16 @@ async function openSession({ config, accountKey, hmacKey, signal }: OrderOptions
   request.clear()
   response.clear()
   request.use((sent) => {
-    if (!sent.url?.startsWith('https://')) throw new Error('The ACME server refers to a URL without HTTPS.')
+    if (!sent.url?.startsWith('https://'))
+      throw new TextError(msg`The ACME server refers to a URL without HTTPS.`)
     return sent
   })
   response.use(null, ({ code = '', message }: NodeJS.ErrnoException) => {
     if (/SELF_SIGNED|UNABLE_TO_/.test(code))
-      throw new Error('The ACME server’s certificate is from an unknown CA. Provide that CA’s certificate.')
-    throw new Error(`The request to the ACME server failed: ${message || code}`)
+      throw new TextError(
+        msg`The ACME server’s certificate is from an unknown CA. Provide that CA’s certificate.`,
+      )
+    throw new TextError(msg`The request to the ACME server failed: ${message || code}`)
   })
   const client = new Client({
     directoryUrl,
@@ -122,7 +128,7 @@ async function openSession({ config, accountKey, hmacKey, signal }: OrderOptions
     session.retryAfterMs = waitMs
     if (waitMs === 0 || (answer.status !== 429 && answer.status !== 503)) return answer
     const reason = quote(String(answer.data?.detail ?? `HTTP ${answer.status}`))
-    throw new RetryLater(`The ACME server asks to wait ${Math.ceil(waitMs / 1000)} s: ${reason}`, waitMs)
+    throw new RetryLater(msg`The ACME server asks to wait ${Math.ceil(waitMs / 1000)} s: ${reason}`, waitMs)
   })
   return session
 }
@@ -133,7 +139,7 @@ async function waitFor(status: 'ready' | 'valid', session: Session, first: Order
   const { firstPollMs, maxPollMs, maxPollRetryAfterMs } = orderLimits
   let order = first
   for (let poll = 0; order.status !== status; poll++) {
-    if (order.status === 'invalid') throw new Error(await failureOf(client, order))
+    if (order.status === 'invalid') throw new TextError(await failureOf(client, order))
     const ownMs = Math.min(firstPollMs * 2 ** poll, maxPollMs)
     await sleep(Math.max(ownMs, Math.min(session.retryAfterMs, maxPollRetryAfterMs)), undefined, { signal })
     order = await client.getOrder(order).catch((error) => {
@@ -145,10 +151,11 @@ async function waitFor(status: 'ready' | 'valid', session: Session, first: Order
   return order
 }
 
-async function failureOf(client: Client, order: Order): Promise<string> {
+async function failureOf(client: Client, order: Order): Promise<Text> {
   const detailOf = (problem?: { detail?: string }) => problem?.detail
   for (const { identifier, challenges } of await client.getAuthorizations(order))
     for (const { error } of challenges)
-      if (error) return `The ACME server could not validate ${identifier.value}: ${detailOf(error)}`
-  return detailOf(order.error) ?? `The ACME server did not complete the order, which is ${order.status}.`
+      if (error)
+        return `The ACME server could not validate ${identifier.value}: ${detailOf(error) ?? 'unknown'}`
+  return detailOf(order.error) ?? msg`The ACME server did not complete the order, which is ${order.status}.`
 }

@@ -1,5 +1,8 @@
 import { createPrivateKey } from 'node:crypto'
+import { TextError, textOfError } from '@holdfast/api/contract/errors'
+import { inEnglish, joinTexts, msg } from '@holdfast/api/contract/node-text'
 import { oneLine } from '@holdfast/api/contract/printable'
+import { asNodeText, type Text } from '@holdfast/api/contract/text-fields'
 import type { Authority } from '../../../../data/authority.ts'
 import type { Listeners } from '../../../../data/changes.ts'
 import type { Part } from '../../../../data/part.ts'
@@ -7,6 +10,7 @@ import { AlertSet } from '../../../../platform/alerts.ts'
 import { Job } from '../../../../platform/jobs/job.ts'
 import { sentence } from '../../../../platform/sentence.ts'
 import { systemActor } from '../../../../state/commands.ts'
+import { storableText } from '../../../../state/feature-gates.ts'
 import { isRestoreDrill } from '../../../../state/restore-drill.ts'
 import { type AcmeState, coreScope } from '../../../../state/site-certificate.ts'
 import { belongsTo, siteCertificateOf } from '../../../../state/site-names.ts'
@@ -78,7 +82,7 @@ export class AcmeRenewal implements Part {
     const edge = directory.edges.get(scope)
     const attempt = { scope, acmeId: acme.id, linkChangedAt: edge?.metAt ?? null }
     if (!this.#retries.allows(attempt)) return
-    const nodeProblems: string[] = []
+    const nodeProblems = new Map<string, Text>()
     const ordering: Ordering = {
       names: acme.config.names,
       omittedNames: acme.omittedNames,
@@ -91,20 +95,23 @@ export class AcmeRenewal implements Part {
     try {
       // The edge node has to answer the challenge, so an order would only count against the CA's rate limits.
       if (isDue && edge?.node === null)
-        throw new Error(`The link to ${edge.name} is down. The order starts when the link returns.`)
+        throw new TextError(msg`The link to ${edge.name} is down. The order starts when the link returns.`)
       if (isDue) await renewNames(ordering)
       else if (!(await restoreNames(ordering))) return
       this.#retries.succeeded(attempt)
     } catch (cause) {
       signal.throwIfAborted()
       this.#retries.failed(attempt, cause)
-      const error = oneLine([sentence((cause as Error).message), ...new Set(nodeProblems)].join(' ')).slice(
-        0,
-        renewalLimits.errorChars,
-      )
+      const text = joinTexts([sentence(asNodeText(textOfError(cause))), ...nodeProblems.values()])
+      const error = oneLine(inEnglish(text)).slice(0, renewalLimits.errorChars)
       logger.warn({ names: acme.config.names, problem: error }, 'an ACME order failed')
       if (error !== acme.error)
-        await proposer.propose('certificate.orderFailed', systemActor, { scope, acmeId: acme.id, error })
+        await proposer.propose('certificate.orderFailed', systemActor, {
+          scope,
+          acmeId: acme.id,
+          error,
+          errorText: storableText(directory, error, text),
+        })
     }
   }
 
@@ -125,8 +132,13 @@ export class AcmeRenewal implements Part {
     }
   }
 
-  /** @param nodeProblems receives the errors of nodes that cannot answer, which matter only if the order fails */
-  async #order(scope: string, acme: AcmeState, nodeProblems: string[], signal: AbortSignal): Promise<void> {
+  /** @param nodeProblems receives, by node ID, the errors of nodes that cannot answer, which matter only if the order fails */
+  async #order(
+    scope: string,
+    acme: AcmeState,
+    nodeProblems: Map<string, Text>,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { directory, nodeCalls, clock } = this.#o
     const { config } = acme
     // A name may resolve to any node that serves the certificate.
@@ -142,11 +154,11 @@ export class AcmeRenewal implements Part {
         nodes.map(({ id, name }) =>
           send(id, challenges).then(
             () => answering.push(id),
-            ({ message }: Error) => nodeProblems.push(`${name}: ${message}`),
+            (error: unknown) => nodeProblems.set(id, joinTexts([name, textOfError(error)], ': ')),
           ),
         ),
       )
-      if (answering.length === 0) throw new Error('No node can answer the challenge.')
+      if (answering.length === 0) throw new TextError(msg`No node can answer the challenge.`)
     }
     const key = await createKey(config.keyType)
     const chain = await orderCertificate({

@@ -1,11 +1,14 @@
+import { TextError } from '@holdfast/api/contract/errors'
+import type { Text } from '@holdfast/api/contract/text-fields'
+
 /** A mistaken header must not suspend renewals until the certificate expires. */
 const maxRetryAfterMs = 24 * 3_600_000
 
 /** The ACME server is rate limiting or unavailable, and has said for how long (RFC 8555, section 6.6). */
-export class RetryLater extends Error {
+export class RetryLater extends TextError {
   readonly waitMs: number
 
-  constructor(message: string, waitMs: number) {
+  constructor(message: Text, waitMs: number) {
     super(message)
     this.waitMs = waitMs
   }

@@ -28,12 +28,13 @@ export async function readFiles(files: readonly CertificateFile[], passphrase = 
     const name = quote(file.name)
     const found = await readFile(name, file.bytes, passphrase).catch((error: unknown) => {
       if (error instanceof HoldfastError) throw error
-      throw refusal(`${name} is damaged, or is not a certificate or key in PEM, DER, P7B or PFX format.`)
+      throw refusal(msg`${name} is damaged, or is not a certificate or key in PEM, DER, P7B or PFX format.`)
     })
-    if (found.length === 0) throw refusal(`${name} contains no certificate or private key.`)
+    if (found.length === 0) throw refusal(msg`${name} contains no certificate or private key.`)
     items.push(...found)
   }
-  if (items.length > maxItems) throw refusal(`The files contain more than ${maxItems} certificates and keys.`)
+  if (items.length > maxItems)
+    throw refusal(msg`The files contain more than ${maxItems} certificates and keys.`)
   const certificates = items.filter((item) => item instanceof X509Certificate)
   return {
     certificates: [...new Map(certificates.map((each) => [each.fingerprint256, each])).values()],
@@ -72,7 +73,7 @@ async function readFile(name: string, bytes: Buffer, passphrase: string): Promis
     if (!end.startsWith('END')) throw new Error('Truncated PEM block')
     if (label.endsWith('REQUEST') && blocks.length === 1)
       throw refusal(
-        `${name} is a certificate signing request. Import the certificate that your CA issued for it.`,
+        msg`${name} is a certificate signing request. Import the certificate that your CA issued for it.`,
       )
     if (body.includes('DEK-Info:')) {
       // OpenSSL's traditional key encryption has its parameters in PEM headers.

@@ -1,6 +1,8 @@
 /** The steps that all backup targets share, over the 5 operations that each protocol provides. */
 import { randomBytes } from 'node:crypto'
-import { HoldfastError } from '@holdfast/api/contract/errors'
+import { HoldfastError, TextError, textOfError } from '@holdfast/api/contract/errors'
+import { joinTexts, msg } from '@holdfast/api/contract/node-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import { lengthOfAll, readParts } from '../backup-files.ts'
 import type { Content } from './verify-copy.ts'
 
@@ -23,17 +25,17 @@ export interface RemoteFolder extends Disposable {
 }
 
 /** The message names the cause and the remedy, and contains no credentials. */
-export class TargetError extends Error {
+export class TargetError extends TextError {
   override readonly name = 'TargetError'
 }
 
 export class PermissionError extends TargetError {}
 
 /** The text for staff. An unexpected error's own text belongs in the log. */
-export const problemOf = (error: unknown): string =>
+export const problemOf = (error: unknown): Text =>
   error instanceof TargetError || error instanceof HoldfastError
-    ? error.message
-    : 'The node could not read or send the file. Check its backup folder and its log.'
+    ? textOfError(error)
+    : msg`The node could not read or send the file. Check its backup folder and its log.`
 
 export const targetLimits = {
   connectMs: 10_000,
@@ -43,10 +45,9 @@ export const targetLimits = {
   testBytes: 64 * 1024,
 } as const
 
-export const targetFullText = 'The target is full. Free space on it, or keep fewer backups.'
+export const targetFullText = msg`The target is full. Free space on it, or keep fewer backups.`
 
-const unreadableText =
-  'The copy was checked only by size. Give the user permission to read files in the folder.'
+const unreadableText = msg`The copy was checked only by size. Give the user permission to read files in the folder.`
 
 const partSuffix = '.part'
 /** The end of `backupFileName`. The text before it names the facility and the node. */
@@ -69,7 +70,7 @@ interface CopyRequest {
 export async function copyBackup(
   folder: RemoteFolder,
   { file, parts, keep, history }: CopyRequest,
-): Promise<string[]> {
+): Promise<Text[]> {
   const listed = await folder.list(file.replace(timeSuffix, ''))
   const present = new Set(listed.map(({ name }) => name))
   const older = history.filter((name) => name !== file && present.has(name))
@@ -80,27 +81,34 @@ export async function copyBackup(
   if (verdict === 'different') verdict = await upload(folder, file, parts, existing !== undefined)
   undeleted.push(...(await prune(folder, older.slice(keep - 1, keep))))
   const warnings = verdict === 'unreadable' ? [unreadableText] : []
-  if (undeleted.length > 0)
+  const [cause] = undeleted
+  if (cause !== undefined)
     warnings.push(
-      `${undeleted.length} old ${undeleted.length === 1 ? 'copy' : 'copies'} could not be deleted, so the target may fill up. ${undeleted[0]} If the target locks files for a period, keep enough backups to cover it.`,
+      joinTexts([
+        undeleted.length === 1
+          ? msg`1 old copy could not be deleted, so the target may fill up.`
+          : msg`${undeleted.length} old copies could not be deleted, so the target may fill up.`,
+        cause,
+        msg`If the target locks files for a period, keep enough backups to cover it.`,
+      ]),
     )
   return warnings
 }
 
 /** Tries every operation of a copy. @returns problems that would not prevent one */
-export async function testFolder(folder: RemoteFolder): Promise<string[]> {
+export async function testFolder(folder: RemoteFolder): Promise<Text[]> {
   const name = `holdfast-test-${randomBytes(6).toString('hex')}.tmp`
   const verdict = await upload(folder, name, [randomBytes(targetLimits.testBytes)], false)
   const undeleted = await prune(folder, [name])
   return [
     ...(verdict === 'unreadable' ? [unreadableText] : []),
-    ...undeleted.map((problem) => `${name} could not be deleted, so old copies will stay too. ${problem}`),
+    ...undeleted.map((problem) => msg`${name} could not be deleted, so old copies will stay too. ${problem}`),
   ]
 }
 
 /** @returns the reason for each file that remains */
-async function prune(folder: RemoteFolder, names: readonly string[]): Promise<string[]> {
-  const problems: string[] = []
+async function prune(folder: RemoteFolder, names: readonly string[]): Promise<Text[]> {
+  const problems: Text[] = []
   for (const name of names) await folder.remove(name).catch((error) => problems.push(problemOf(error)))
   return problems
 }
@@ -129,7 +137,7 @@ async function upload(
     const stored = (await folder.list(temporary)).find((each) => each.name === temporary)?.bytes ?? 0
     if (stored !== lengthOfAll(parts))
       throw new TargetError(
-        `The target stored ${stored} of ${lengthOfAll(parts)} bytes. Check its free space.`,
+        msg`The target stored ${stored} of ${lengthOfAll(parts)} bytes. Check its free space.`,
       )
     if (replaces) await folder.remove(name)
     // Before the read-back, during which a write-once share may lock the file.
@@ -142,13 +150,16 @@ async function upload(
   const verdict = await readBack(folder, name, parts)
   if (verdict !== 'different') return verdict
   await folder.remove(name).catch(() => {})
-  throw new TargetError('The file that was read back differs from the one written. Check the target’s disks.')
+  throw new TargetError(
+    msg`The file that was read back differs from the one written. Check the target’s disks.`,
+  )
 }
 
 export const networkProblems = {
-  unknownHost: (host: string) => `The host name ${host} cannot be resolved. Check it, or use the IP address.`,
+  unknownHost: (host: string) =>
+    msg`The host name ${host} cannot be resolved. Check it, or use the IP address.`,
   refused: (host: string, port: number) =>
-    `${host} refused the connection on port ${port}. Check the port, and that the service is running.`,
+    msg`${host} refused the connection on port ${port}. Check the port, and that the service is running.`,
   unreachable: (host: string, port: number) =>
-    `${host} does not respond on port ${port}. Check the address, the port and the firewall.`,
+    msg`${host} does not respond on port ${port}. Check the address, the port and the firewall.`,
 }

@@ -2,6 +2,8 @@
 import { createHash } from 'node:crypto'
 import { posix } from 'node:path'
 import type { SftpTarget } from '@holdfast/api/contract/backup-target'
+import { msg } from '@holdfast/api/contract/node-text'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Client, FileEntry, ServerHostKeyAlgorithm, SFTPWrapper } from 'ssh2'
 import { lengthOfAll } from '../backup-files.ts'
 import {
@@ -35,7 +37,7 @@ export class SftpFolder implements RemoteFolder {
   readonly #secret: string
   readonly #signal: AbortSignal
   readonly #pending = new Set<(error: Error) => void>()
-  readonly #cancel = () => this.#close(new TargetError('The copy was cancelled.'))
+  readonly #cancel = () => this.#close(new TargetError(msg`The copy was cancelled.`))
   #client: Client | null = null
   #session: Promise<SFTPWrapper> | null = null
   #closed: Error | null = null
@@ -134,7 +136,7 @@ export class SftpFolder implements RemoteFolder {
   /** @param failureText the likely meaning of the generic failure status for this request */
   async #request<Result = void>(
     send: (sftp: SFTPWrapper, done: Done<Result>) => void,
-    failureText?: string,
+    failureText?: Text,
   ): Promise<Result> {
     this.#session ??= this.#connect()
     const sftp = await this.#session
@@ -142,7 +144,7 @@ export class SftpFolder implements RemoteFolder {
   }
 
   /** Settles also when the connection closes or stalls. */
-  async #wait<Result>(start: (done: Done<Result>) => void, failureText?: string): Promise<Result> {
+  async #wait<Result>(start: (done: Done<Result>) => void, failureText?: Text): Promise<Result> {
     if (this.#closed !== null) throw this.#closed
     const { promise, resolve, reject } = Promise.withResolvers<Result>()
     const { host, port } = this.#target
@@ -200,7 +202,7 @@ export class SftpFolder implements RemoteFolder {
         .on('keyboard-interactive', (_name, _text, _language, prompts, answer) =>
           answer(prompts.map(() => this.#secret)),
         )
-        .on('close', () => fail(new TargetError(`${host} closed the connection. Check the server’s log.`)))
+        .on('close', () => fail(new TargetError(msg`${host} closed the connection. Check the server’s log.`)))
         .on('error', fail)
         .connect({
           host,

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import type { Writable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import type { SmbTarget } from '@holdfast/api/contract/backup-target'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { readParts } from '../backup-files.ts'
 import {
   networkProblems,
@@ -127,42 +128,42 @@ export class SmbFolder implements RemoteFolder {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
       throw new TargetError(
-        'smbclient is not installed on this node. Install the package smbclient, or use SFTP.',
+        msg`smbclient is not installed on this node. Install the package smbclient, or use SFTP.`,
       )
     } finally {
       clearTimeout(idle)
     }
   }
 
-  #explain(status: string | undefined, output: string): string {
+  #explain(status: string | undefined, output: string): NodeText {
     const { host, port, share, folder, user } = this.#target
     switch (status?.slice('NT_STATUS_'.length)) {
       case 'LOGON_FAILURE':
-        return `${host} rejected the user name or password.`
+        return msg`${host} rejected the user name or password.`
       case 'ACCOUNT_DISABLED':
       case 'ACCOUNT_EXPIRED':
       case 'ACCOUNT_LOCKED_OUT':
-        return `The account ${user} is disabled, expired or locked on ${host}. Enable it, or change the user name.`
+        return msg`The account ${user} is disabled, expired or locked on ${host}. Enable it, or change the user name.`
       case 'PASSWORD_EXPIRED':
       case 'PASSWORD_MUST_CHANGE':
-        return `The password of ${user} has expired. Change it on ${host}, then enter the new password.`
+        return msg`The password of ${user} has expired. Change it on ${host}, then enter the new password.`
       case 'SHARING_VIOLATION':
       case 'CANNOT_DELETE':
-        return `A file on the share ${share} is read-only, or open in another program such as a virus scanner.`
+        return msg`A file on the share ${share} is read-only, or open in another program such as a virus scanner.`
       case 'INVALID_NETWORK_RESPONSE':
       case 'CONNECTION_DISCONNECTED':
       case 'CONNECTION_RESET':
-        return `${host} closed the connection, or does not offer SMB 2 or later on port ${port}. Check the port and the server’s log.`
+        return msg`${host} closed the connection, or does not offer SMB 2 or later on port ${port}. Check the port and the server’s log.`
       case 'BAD_NETWORK_NAME':
-        return `${host} has no share named ${share}.`
+        return msg`${host} has no share named ${share}.`
       case 'OBJECT_NAME_NOT_FOUND':
       case 'OBJECT_PATH_NOT_FOUND':
       case 'NOT_A_DIRECTORY':
-        if (folder === '') return `The share ${share} cannot hold files. Check the share's name.`
-        return `The folder ${folder} does not exist on the share ${share}. Create it first.`
+        if (folder === '') return msg`The share ${share} cannot hold files. Check the share's name.`
+        return msg`The folder ${folder} does not exist on the share ${share}. Create it first.`
       case 'ACCESS_DENIED':
       case 'MEDIA_WRITE_PROTECTED':
-        return `The user ${user} lacks permission to write, rename or delete files on the share ${share}.`
+        return msg`The user ${user} lacks permission to write, rename or delete files on the share ${share}.`
       case 'DISK_FULL':
       case 'QUOTA_EXCEEDED':
         return targetFullText
@@ -175,7 +176,7 @@ export class SmbFolder implements RemoteFolder {
       default:
         if (/Connection to .* failed \(Error NT_STATUS_(UNSUCCESSFUL|NOT_FOUND)/.test(output))
           return networkProblems.unknownHost(host)
-        return `${host} did not complete an SMB request${status ? ` (${status})` : ''}. Check the port, the share, the permissions of ${user} and the server’s log.`
+        return msg`${host} did not complete an SMB request${status ? ` (${status})` : ''}. Check the port, the share, the permissions of ${user} and the server’s log.`
     }
   }
 }

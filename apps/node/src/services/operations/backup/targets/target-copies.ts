@@ -11,11 +11,14 @@ import {
 } from '@holdfast/api/contract/backup-target'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { inEnglish } from '@holdfast/api/contract/node-text'
+import { type HasTexts, type Text, textOf, withTexts } from '@holdfast/api/contract/text-fields'
 import type { NodeValues } from '../../../../data/node-values.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import { backoffMs } from '../../../../platform/jobs/backoff.ts'
 import { Job, ReportedError } from '../../../../platform/jobs/job.ts'
 import type { Logger } from '../../../../platform/logger.ts'
+import { wording } from '../../../../platform/texts.ts'
 import { callerActor, systemActor } from '../../../../state/commands.ts'
 import type { KeptBackups } from '../kept-backups.ts'
 import { copyBackup, problemOf } from './remote-folder.ts'
@@ -66,22 +69,29 @@ export class TargetCopies implements BackupTargetApi {
       version,
       nodes: this.#o.settings.otherNodes(),
       copying: this.#running?.file ?? null,
-      failure: failure && { at: failure.at, message: failure.message, retryAt: failure.retryAt },
-      warnings: this.warnings,
+      failure: failure && {
+        at: failure.at,
+        message: failure.message,
+        text: failure.text,
+        retryAt: failure.retryAt,
+      },
+      ...withTexts({ warnings: this.warnings }),
       sshPublicKey: this.#o.settings.sshPublicKey,
     }
   }
 
   /** The reason for the last failed copy; null after a successful one. */
-  get problem(): string | null {
-    return this.#failure?.message ?? null
+  get problem(): Text | null {
+    return this.#failure && (this.#failure.text ?? this.#failure.message)
   }
 
   /** Problems that did not prevent the last copy. They end when another node takes over the copying. */
-  get warnings(): string[] {
+  get warnings(): Text[] {
     const { values, settings, newest } = this.#o
-    const last = values.read(warningsKey)?.value as { version: number; warnings: string[] } | undefined
-    return last?.version === settings.stored().version && newest() !== null ? last.warnings : []
+    const last = values.read(warningsKey)?.value as
+      | ({ version: number; warnings: string[] } & HasTexts)
+      | undefined
+    return last?.version === settings.stored().version && newest() !== null ? textOf(last, 'warnings') : []
   }
 
   test(target: BackupTargetInput): Promise<BackupTargetTest> {
@@ -137,19 +147,24 @@ export class TargetCopies implements BackupTargetApi {
       onChange()
       try {
         const warnings = await this.#copy(target, file, AbortSignal.any([stopping, abort.signal]))
-        values.note(warningsKey, { version, warnings })
+        values.note(warningsKey, { version, ...withTexts({ warnings }) })
         values.note(copiedKey, key)
         this.#failure = null
       } catch (error) {
         stopping.throwIfAborted()
         if (this.#due()?.key !== key) continue
         const [message, at] = [problemOf(error), clock.now()]
-        this.#failure = { at, message, retryAt: at + backoffMs(backoff, this.job.status().failures + 1), key }
+        this.#failure = {
+          at,
+          ...wording(message),
+          retryAt: at + backoffMs(backoff, this.job.status().failures + 1),
+          key,
+        }
         logger.warn(
           { file, target: targetLocation(target), reason: message, err: error },
           'a backup was not copied',
         )
-        throw new ReportedError(message)
+        throw new ReportedError(inEnglish(message))
       } finally {
         this.#running = null
         onChange()
@@ -167,7 +182,7 @@ export class TargetCopies implements BackupTargetApi {
     return history
   }
 
-  async #copy(target: BackupTarget, file: string, signal: AbortSignal): Promise<string[]> {
+  async #copy(target: BackupTarget, file: string, signal: AbortSignal): Promise<Text[]> {
     const { settings, kept, keep, logger } = this.#o
     using backup = await kept.find(file).catch((error: unknown) => {
       if (error instanceof HoldfastError && error.code === 'not-found') return null
@@ -185,7 +200,7 @@ export class TargetCopies implements BackupTargetApi {
       history: this.#addToHistory(file),
     })
     const place = targetLocation(destination)
-    logger.info({ file, target: place, warnings }, 'backup copied')
+    logger.info({ file, target: place, warnings: warnings.map(inEnglish) }, 'backup copied')
     const { createdAt, index } = backup.about
     await kept.noteCopy(
       { file, sha256: backup.sha256, createdAt, index, to: target.kind, place },

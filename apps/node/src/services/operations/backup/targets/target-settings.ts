@@ -6,6 +6,8 @@ import type {
   BackupTargetTest,
 } from '@holdfast/api/contract/backup-target'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
+import { type Text, textOf, withTexts } from '@holdfast/api/contract/text-fields'
 import type { Config } from '../../../../config/config.ts'
 import type { NodeCalls } from '../../../../data/calls/node-calls.ts'
 import type { DataFolder } from '../../../../data/data-folder.ts'
@@ -82,7 +84,7 @@ export class TargetSettings {
     if (target.kind !== 'node' || target.node !== nodeName) return target
     const other = [...this.#o.directory.nodes.values()].find(({ id }) => id !== nodeId)
     if (other === undefined)
-      throw new TargetError('A node cannot be its own backup target. Choose another node.')
+      throw new TargetError(msg`A node cannot be its own backup target. Choose another node.`)
     return { kind: 'node', node: other.name }
   }
 
@@ -123,9 +125,10 @@ export class TargetSettings {
   }
 
   async #tested({ target, password }: Login): Promise<Omit<Setting<'backup-target'>, 'setAt'>> {
-    const { problem, hostKey } = await this.#test({ target, password })
+    const { hostKey, ...test } = await this.#test({ target, password })
+    const problem = textOf(test, 'problem')
     if (problem !== null)
-      throw new HoldfastError('bad-request', `The backup target was not saved. ${problem}`)
+      throw new HoldfastError('bad-request', msg`The backup target was not saved. ${problem}`)
     return {
       target: target.kind === 'sftp' && hostKey !== null ? { ...target, hostKey } : target,
       sealed: password === null ? null : await this.#key.seal(password, 'backup-target'),
@@ -135,18 +138,18 @@ export class TargetSettings {
   async #test({ target, password }: Login): Promise<BackupTargetTest> {
     refuseInRestoreDrill(this.#o.directory)
     if (this.#runningTests >= maxRunningTests)
-      throw new HoldfastError('busy', 'Other connection tests are running. Try again in a moment.')
+      throw new HoldfastError('busy', msg`Other connection tests are running. Try again in a moment.`)
     this.#runningTests += 1
     const signal = AbortSignal.timeout(testTimeoutMs)
     let folder: RemoteFolder | null = null
-    let problem: string | null = null
-    let warnings: string[] = []
+    let problem: Text | null = null
+    let warnings: Text[] = []
     try {
       folder = this.#open({ target: this.destination(target), password }, signal)
       warnings = await testFolder(folder)
     } catch (error) {
       problem = signal.aborted
-        ? `The target did not respond within ${testTimeoutMs / 1000} s. Check the address, the port and the firewall.`
+        ? msg`The target did not respond within ${testTimeoutMs / 1000} s. Check the address, the port and the firewall.`
         : problemOf(error)
       this.#o.logger.warn({ err: error }, 'the test of a backup target failed')
     } finally {
@@ -154,9 +157,8 @@ export class TargetSettings {
       folder?.[Symbol.dispose]()
     }
     return {
-      problem,
+      ...(warnings.length > 0 ? withTexts({ problem, warnings }) : withTexts({ problem })),
       hostKey: folder instanceof SftpFolder ? folder.hostKey : null,
-      ...(warnings.length > 0 && { warnings }),
     }
   }
 
@@ -168,7 +170,7 @@ export class TargetSettings {
       if (edge !== undefined && !canStoreCopies(edge))
         throw new HoldfastError(
           'bad-request',
-          `${name} cannot store backups. Choose a cluster member, or an edge node that has joined.`,
+          msg`${name} cannot store backups. Choose a cluster member, or an edge node that has joined.`,
         )
       return { target: { kind: 'node', node: name }, password: null }
     }
@@ -195,7 +197,7 @@ export class TargetSettings {
     if (target.auth === 'password') return new SftpFolder(target, password ?? '', signal)
     const key = this.#sshKey()
     if (key === null)
-      throw new TargetError('The facility has no SSH key. Create one: holdfast backup target ssh-key')
+      throw new TargetError(msg`The facility has no SSH key. Create one: holdfast backup target ssh-key`)
     return new SftpFolder(target, this.#key.unseal(key.sealed, 'backup-ssh-key'), signal)
   }
 
