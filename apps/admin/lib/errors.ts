@@ -1,4 +1,5 @@
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
+import type { QueryError } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
 import { TRPCClientError } from '@trpc/client'
 import { chunkErrorText, isChunkError } from './chunk-error.ts'
@@ -71,7 +72,7 @@ export function failureOf(error: unknown): Failure {
     return {
       code: error.code,
       title: errorTitles[error.code],
-      text: errorText(error.code, error.message),
+      text: errorText(error),
       retryAfterMs: error.retryAfterMs,
     }
   const lacking = error instanceof TRPCClientError ? error.cause : error
@@ -85,7 +86,11 @@ export function failureOf(error: unknown): Failure {
       return {
         code: data.holdfast,
         title: errorTitles[data.holdfast],
-        text: errorText(data.holdfast, error.message),
+        text: errorText({
+          code: data.holdfast,
+          message: error.message,
+          text: (data as QueryError['data']).text,
+        }),
         retryAfterMs,
       }
     }

@@ -6,7 +6,7 @@
 import { type Acknowledgement, type Client, ConnectionStoppedError } from '@holdfast/api/client'
 import { handOver } from '@holdfast/api/client/hand-over'
 import { createMessageIds } from '@holdfast/api/client/message-id'
-import type { NewOperation } from '@holdfast/api/client/outbox'
+import type { NewOperation, OnDelayed } from '@holdfast/api/client/outbox'
 import { type PinOptions, setPinned } from '@holdfast/api/client/pin'
 import type { MessageRef } from '@holdfast/api/client/queued'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -15,6 +15,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import { replaceEqualDeep } from '@tanstack/react-query'
 import { noteReadOnly } from '../lib/connection/read-only.ts'
 import { messageOf } from '../lib/text/error-text.ts'
+import { renderNodeText } from '../lib/text/node-text.ts'
 import {
   type Conversation,
   emptyConversation,
@@ -146,8 +147,8 @@ export class Messaging {
         this.#update((state) => onBranch(state, undone))
       }),
       client.on('pending', (entry) => this.#update((state) => onPending(state, entry))),
-      client.on('notice', ({ level, code, message, home }) => {
-        if (code === 'quorum') noteReadOnly(level === 'info' ? null : message)
+      client.on('notice', ({ level, code, message, text, home }) => {
+        if (code === 'quorum') noteReadOnly(level === 'info' ? null : (text ?? message))
         if (home !== undefined) this.#update((state) => onHome(state, home))
       }),
       client.on('state', ({ state, error }) => {
@@ -404,8 +405,10 @@ export class Messaging {
       const cancel = new AbortController()
       this.#cancels.set(id, cancel)
       if (withFiles) reupload.start(this.uploads, id, () => cancel.abort())
-      const onDelayed = ({ message: reason }: { message: string }) =>
+      const onDelayed: OnDelayed = ({ message, text }) => {
+        const reason = renderNodeText(text ?? message)
         this.#update((state) => ({ ...state, sends: delay(state.sends, channel, { id, reason }) }))
+      }
       const { duplicate } = await this.#client.send(channel, body, {
         id,
         // An alarm without a priority would be urgent.

@@ -37,4 +37,5 @@ export function useNodeText<Text extends string | NodeText | null | undefined>(
   return rendered ?? (text as Exclude<Text, NodeText>)
 }
 
-export const RenderedText = ({ text }: { text: string | NodeText }): string => useNodeText(text)
+export const RenderedText = ({ text }: { text: string | NodeText | null | undefined }): string =>
+  useNodeText(text) ?? ''

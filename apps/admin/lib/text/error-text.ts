@@ -1,7 +1,9 @@
-/** The node writes its error messages in English. In other languages, those that members meet are replaced by error code. */
+/** Errors in the page's language. An error without a translation gets a general text by its code. */
+import type { Refusal } from '@holdfast/api/client/errors'
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import { t } from '@lingui/core/macro'
 import { language } from '../i18n.ts'
+import { renderNodeText } from './node-text.ts'
 import { translateText } from './translate-text.ts'
 
 const textsByCode = (): Partial<Record<string, string>> =>
@@ -54,10 +56,10 @@ const ambiguousCodes: ReadonlySet<string> = new Set<ErrorCode>([
   'no-quorum',
 ])
 
-/** @param message the node's English message for `code` */
-export function errorText(code: string, message: string): string {
+export function errorText({ code, message, text }: Refusal): string {
   if (language === 'en') return message
-  const translated = translateText(message)
+  // The client library and the contract's schemas write plain English.
+  const translated = text ? renderNodeText(text) : translateText(message)
   const general = textsByCode()[code]
   if (translated !== message || general === undefined) return translated
   // U+2068 and U+2069 isolate the English from right-to-left text.
@@ -66,6 +68,6 @@ export function errorText(code: string, message: string): string {
 
 /** The message of a thrown value, in the page's language where possible. */
 export function messageOf(error: unknown): string {
-  if (error instanceof HoldfastError) return errorText(error.code, error.message)
+  if (error instanceof HoldfastError) return errorText(error)
   return error instanceof Error ? translateText(error.message) : String(error)
 }

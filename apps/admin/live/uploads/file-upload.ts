@@ -1,3 +1,4 @@
+import type { HoldfastError } from '@holdfast/api/contract/errors'
 import type { FileView } from '@holdfast/api/contract/files'
 
 /** A file on its way to the node. */
@@ -47,7 +48,7 @@ export interface SendOptions {
   onBegun: (begun: Begun) => void
   onProgress: (sent: number) => void
   /** Called when nothing goes on for a while, with the node's reason if it gave one. */
-  onBreak: (reason?: string) => void
+  onBreak: (reason?: string, refusal?: HoldfastError) => void
   /** With the reason `paused` the node keeps what it has. */
   signal: AbortSignal
 }

@@ -9,6 +9,7 @@ import { mediaTypeOf } from '@holdfast/api/contract/file-types'
 import type { FileView } from '@holdfast/api/contract/files'
 import { t } from '@lingui/core/macro'
 import { messageOf } from '../../lib/text/error-text.ts'
+import { renderNodeText } from '../../lib/text/node-text.ts'
 import { type FileUpload, type SendFile, type SendOptions, viewOf } from './file-upload.ts'
 import type { KeptUpload, UploadShelf } from './upload-shelf.ts'
 
@@ -237,9 +238,9 @@ export class Uploads {
         change({ sent, rate: speed.at(sent, now), ...(sent > 0 && sent < size && { delay: null }) })
       },
       // The time until it goes on says nothing of the line.
-      onBreak: (reason) => {
+      onBreak: (reason, refusal) => {
         speed = new Speed()
-        change({ rate: null, delay: reason ?? null })
+        change({ rate: null, delay: reason === undefined ? null : renderNodeText(refusal?.text ?? reason) })
       },
     }
     try {

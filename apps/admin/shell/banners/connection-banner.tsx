@@ -9,7 +9,6 @@ import { reachability } from '../../lib/connection/reachability.ts'
 import { errorTitles } from '../../lib/errors.ts'
 import { formatDateTime, formatTime } from '../../lib/format.ts'
 import { useLive } from '../../live/use-messaging.tsx'
-import { useServerText } from '../../live/use-server-text.ts'
 import { quietMs } from './not-connected-banner.tsx'
 
 const dayMs = 86_400_000
@@ -61,7 +60,6 @@ function CutOff({ home: { since, waiting, refused, signInUntil } }: { home: Home
 export function LinkNotice() {
   const link = useLive((state) => state.link)
   const home = useLive((state) => state.home)
-  const reason = useServerText((link.state === 'stopped' && link.reason?.message) || null)
   const now = useNow() - clockOffsetMs()
   if (link.state === 'live' && home?.isConnected === false) return <CutOff home={home} />
   if (link.state === 'live') return null
@@ -70,7 +68,7 @@ export function LinkNotice() {
     const title = Object.entries(errorTitles).find(([known]) => known === code)?.[1]
     return (
       <Notice kind="disconnected" title={title ?? t`Connection closed`}>
-        {reason}
+        {link.reason?.message}
       </Notice>
     )
   }

@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Server } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { createAuthority, createKeyPair, issueNodeCertificate, type KeyedCertificate } from '../trust/ca.ts'
 import { tryPort } from './try-port.ts'
@@ -42,13 +43,15 @@ test('each way to fail has its reason', async () => {
   const authorities = authority.certificate
   const problem = async (door: Partial<Parameters<typeof tryPort>[0]>) =>
     (await tryPort({ host, port, authorities, ...door })).problem
-  expect(await problem({ authorities: other.certificate })).toContain('not from this facility')
-  expect(await problem({ name: 'node2' })).toContain('a different node')
-  expect(await problem({ host: 'nowhere.invalid' })).toContain('name does not resolve')
+  expect(inEnglish((await problem({ authorities: other.certificate })) ?? '')).toContain(
+    'not from this facility',
+  )
+  expect(inEnglish((await problem({ name: 'node2' })) ?? '')).toContain('a different node')
+  expect(inEnglish((await problem({ host: 'nowhere.invalid' })) ?? '')).toContain('name does not resolve')
   const plain = await listen(createServer((socket) => void socket.on('error', () => {}).end('220 mail\r\n')))
-  expect(await problem({ port: plain })).toContain('not a Holdfast node')
+  expect(inEnglish((await problem({ port: plain })) ?? '')).toContain('not a Holdfast node')
   const gone = createServer()
   const closed = await listen(gone)
   gone.close()
-  expect(await problem({ port: closed })).toContain('refused')
+  expect(inEnglish((await problem({ port: closed })) ?? '')).toContain('refused')
 })

@@ -1,6 +1,7 @@
 'use client'
 
 import { type InputsView, type InputView, inputKinds } from '@holdfast/api/contract/node-config'
+import { textOf } from '@holdfast/api/contract/text-fields'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert, Button, Card, CardBody, CardFooter, CardTitle, Flex } from '@patternfly/react-core'
@@ -8,7 +9,7 @@ import { useId, useState } from 'react'
 import { CopyableText } from '../../../components/copyable-text.tsx'
 import { Facts } from '../../../components/details/facts.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
-import { translateText } from '../../../lib/text/translate-text.ts'
+import { RenderedText } from '../../../live/use-node-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { PortDialog, TurnOffDialog } from './input-dialogs.tsx'
 import { endpointOf, inputTitles } from './input-text.ts'
@@ -75,7 +76,7 @@ export function InputCard({ view, input }: InputProps) {
             isInline
             component="h3"
             className="hf-gap-below"
-            title={translateText(error)}
+            title={<RenderedText text={textOf(input, 'error')} />}
           />
         )}
         <Facts
@@ -84,7 +85,7 @@ export function InputCard({ view, input }: InputProps) {
             { term: t`Status`, value: states[state] },
             { term: t`Send to`, value: state === 'listening' && <Endpoints view={view} input={input} /> },
             { term: t`Last received`, value: state !== 'off' && <LastReceived last={lastReceived} /> },
-            { term: t`Locked`, value: lockReason && translateText(lockReason) },
+            { term: t`Locked`, value: lockReason && <RenderedText text={textOf(input, 'lockReason')} /> },
           ]}
         />
       </CardBody>

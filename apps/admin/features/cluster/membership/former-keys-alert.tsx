@@ -10,7 +10,7 @@ import { useState } from 'react'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api } from '../../../lib/api.ts'
-import { translateText } from '../../../lib/text/translate-text.ts'
+import { RenderedText } from '../../../live/use-node-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { doneBy, refreshCluster } from './refresh.ts'
 
@@ -37,7 +37,7 @@ export function FormerKeysAlert({ view }: { view: ClusterView }) {
           ),
         })}
       >
-        {translateText(text)}
+        <RenderedText text={text} />
       </Alert>
       {isAsking && (
         <ConfirmDialog

@@ -1,6 +1,7 @@
 'use client'
 
 import type { ClusterView } from '@holdfast/api/contract/cluster'
+import { textOf } from '@holdfast/api/contract/text-fields'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { useQuery } from '@tanstack/react-query'
@@ -14,7 +15,7 @@ import { polling } from '../../../lib/connection/polling.ts'
 import { reachability, subscribeReachability } from '../../../lib/connection/reachability.ts'
 import { readOnlyReason, subscribeReadOnly } from '../../../lib/connection/read-only.ts'
 import { paths } from '../../../lib/paths.ts'
-import { useServerText } from '../../../live/use-server-text.ts'
+import { useNodeText } from '../../../live/use-node-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 
 const CopyDecision = lazy(async () => ({ default: (await import('./copy-decision.tsx')).CopyDecision }))
@@ -38,12 +39,12 @@ export function QuorumBanner() {
   const { reachable } = useSyncExternalStore(subscribeReachability, reachability, reachability)
   const heard = useSyncExternalStore(subscribeReadOnly, readOnlyReason, () => null)
   // Where the node can be asked its answer decides; a notice may be older. At a site that is cut off it cannot.
-  const reason = useServerText(
+  const reason = useNodeText(
     status.data === undefined || status.isError
       ? heard
       : status.data.writable
         ? null
-        : (status.data.reason ?? t`Too few nodes are available for a quorum.`),
+        : (textOf(status.data, 'reason') ?? t`Too few nodes are available for a quorum.`),
   )
   const isThere = pathname.replace(/\/$/, '') === paths.nodes()
   // While the node is silent its last answer is old, and the connection notice names the other nodes already.

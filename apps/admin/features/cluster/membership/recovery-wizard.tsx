@@ -1,6 +1,7 @@
 'use client'
 
 import type { RecoveryPlan } from '@holdfast/api/contract/cluster'
+import { textOf } from '@holdfast/api/contract/text-fields'
 import { ph, plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import {
@@ -29,7 +30,7 @@ import { type Column, DataTable } from '../../../components/tables/data-table.ts
 import { api, trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
 import { formatNumber } from '../../../lib/format.ts'
-import { translateText } from '../../../lib/text/translate-text.ts'
+import { RenderedText } from '../../../live/use-node-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import css from './cluster.module.css'
 import { stepLabel } from './join/join-steps.ts'
@@ -113,7 +114,7 @@ export function RecoveryWizard({ onRestart, onClose }: RecoveryWizardProps) {
                 variant="warning"
                 isInline
                 className="hf-gap-above"
-                title={translateText(plan.data.reason)}
+                title={<RenderedText text={textOf(plan.data, 'reason')} />}
               />
             )}
             <FailureAlert error={recover.error} />
@@ -227,7 +228,7 @@ function Compare({ plan }: { plan: RecoveryPlan }) {
         variant={plan.possible ? 'info' : 'warning'}
         isInline
         component="h2"
-        title={translateText(plan.reason)}
+        title={<RenderedText text={textOf(plan, 'reason')} />}
       />
       {plan.possible && !may('cluster.recover') && (
         <Alert variant="info" isInline component="h2" title={t`Only an owner can run the recovery.`} />
@@ -259,7 +260,9 @@ function Loss({ plan }: { plan: RecoveryPlan }) {
           <Trans>This node has stored every entry that the other members reported.</Trans>
         </Alert>
       )}
-      <Content component="p">{translateText(plan.warning)}</Content>
+      <Content component="p">
+        <RenderedText text={textOf(plan, 'warning')} />
+      </Content>
     </div>
   )
 }

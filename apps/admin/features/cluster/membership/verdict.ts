@@ -2,10 +2,12 @@ import type { ClusterMember, ClusterView, MemberState } from '@holdfast/api/cont
 import { missingContact } from '@holdfast/api/contract/contact'
 import { spareVoters } from '@holdfast/api/contract/quorum'
 import type { SharedAddressView } from '@holdfast/api/contract/shared-address'
+import { textOf } from '@holdfast/api/contract/text-fields'
 import { plural, t } from '@lingui/core/macro'
 import { sentence } from '../../../components/forms/check-by.ts'
 import { formatMs } from '../../../lib/format.ts'
 import { i18n } from '../../../lib/i18n.ts'
+import { renderNodeText } from '../../../lib/text/node-text.ts'
 import { translateText } from '../../../lib/text/translate-text.ts'
 
 type Look = 'success' | 'warning' | 'danger'
@@ -54,7 +56,7 @@ export function verdictOf(
     return {
       look: 'danger',
       title: t`Read-only: the cluster rejects writes`,
-      text: `${there} ${translateText(view.reason ?? '')}`,
+      text: `${there} ${renderNodeText(textOf(view, 'reason') ?? '')}`,
     }
   const leader = nameOf(view, view.leader)
   const led = leader === null ? t`A leader is being elected.` : t`The leader is ${leader}.`
@@ -133,8 +135,8 @@ export function verdictOf(
       title: t`Problems on ${{ names: listed(faults) }}`,
       text: withLeader(t`The problems are listed below.`),
     }
-  if (view.pace?.slow)
-    return { look: 'warning', title: t`High latency`, text: sentence(translateText(view.pace.slow)) }
+  const slow = view.pace && textOf(view.pace, 'slow')
+  if (slow) return { look: 'warning', title: t`High latency`, text: sentence(renderNodeText(slow)) }
   return {
     look: 'success',
     title: t`Healthy`,

@@ -1,5 +1,6 @@
 'use client'
 
+import { textOf } from '@holdfast/api/contract/text-fields'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert, Button, Stack } from '@patternfly/react-core'
@@ -9,7 +10,7 @@ import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api, trpc } from '../../../lib/api.ts'
-import { translateText } from '../../../lib/text/translate-text.ts'
+import { RenderedText } from '../../../live/use-node-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 
 /** Restarts the Holdfast service of a node, after a confirmation. Hidden from roles that may not. */
@@ -30,7 +31,7 @@ export function RestartButton({ node }: { node: string }) {
 export function RestartDialog({ node, onClose }: { node: string; onClose: () => void }) {
   const toasts = useToasts()
   const plan = useQuery(trpc.nodes.restartPlan.queryOptions({ node }, { gcTime: 0, retry: false }))
-  const warning = plan.data?.warning ?? null
+  const warning = plan.data ? textOf(plan.data, 'warning') : null
   return (
     <ConfirmDialog
       title={t`Restart Holdfast on ${node}?`}
@@ -50,7 +51,7 @@ export function RestartDialog({ node, onClose }: { node: string; onClose: () => 
             reconnect automatically. The machine keeps running.
           </Trans>
         </p>
-        {warning !== null && <Alert variant="warning" isInline title={translateText(warning)} />}
+        {warning !== null && <Alert variant="warning" isInline title={<RenderedText text={warning} />} />}
         <FailureAlert error={plan.error} />
       </Stack>
     </ConfirmDialog>

@@ -10,9 +10,8 @@ import { Facts } from '../../../components/details/facts.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api, trpc } from '../../../lib/api.ts'
-import { failureOf } from '../../../lib/errors.ts'
 import { formatDateTime, formatNumber } from '../../../lib/format.ts'
-import { translateText } from '../../../lib/text/translate-text.ts'
+import { RenderedText } from '../../../live/use-node-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { LinkAllDialog } from '../people/identities/link-all-dialog.tsx'
 import { holdText, ResultDialog, ReviewDialog } from './sync-dialogs.tsx'
@@ -46,7 +45,7 @@ export function SyncCard() {
     mutationFn: () => api.ldapSync.run.mutate({}),
     onSuccess: show,
   })
-  const isRunErrorShown = run.error !== null && failureOf(run.error).text === status?.failure?.message
+  const isRunErrorShown = run.error !== null && run.error.message === status?.failure?.message
   return (
     <Card role="region" aria-label={t`Sync`}>
       <CardTitle component="h2">{t`Sync`}</CardTitle>
@@ -70,7 +69,7 @@ export function SyncCard() {
               component="p"
               title={t`The sync has been failing since ${{ time: formatDateTime(status.failure.since) }}`}
             >
-              {translateText(status.failure.message)}
+              <RenderedText text={status.failure.text ?? status.failure.message} />
             </Alert>
           )}
           {status && <Facts label={t`Sync status`} facts={factsOf(status)} />}

@@ -1,16 +1,18 @@
 'use client'
 
 import type { CertificateStatus } from '@holdfast/api/contract/certificate'
+import { inEnglish } from '@holdfast/api/contract/node-text'
+import { textOf } from '@holdfast/api/contract/text-fields'
 import { t } from '@lingui/core/macro'
 import { Alert, Content } from '@patternfly/react-core'
 import { CopyableText } from '../../../components/copyable-text.tsx'
 import { Facts } from '../../../components/details/facts.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { formatDateTime } from '../../../lib/format.ts'
-import { ServerText } from '../../../live/use-server-text.ts'
+import { RenderedText } from '../../../live/use-node-text.ts'
 
 export function CertificateFacts({ status }: { status: CertificateStatus }) {
-  const { certificate, acme, files, warnings, isDeliveryPending } = status
+  const { certificate, acme, files, isDeliveryPending } = status
   const expiry = certificate && (
     <>
       {formatDateTime(certificate.notAfter)}{' '}
@@ -55,8 +57,14 @@ export function CertificateFacts({ status }: { status: CertificateStatus }) {
           title={t`This change is not delivered yet. The edge node keeps its previous certificate until it receives the change over its link.`}
         />
       )}
-      {warnings.map((text) => (
-        <Alert key={text} variant="warning" isInline component="p" title={<ServerText text={text} />} />
+      {textOf(status, 'warnings').map((text) => (
+        <Alert
+          key={inEnglish(text)}
+          variant="warning"
+          isInline
+          component="p"
+          title={<RenderedText text={text} />}
+        />
       ))}
       {replaced && (
         <Alert
@@ -78,12 +86,12 @@ export function CertificateFacts({ status }: { status: CertificateStatus }) {
           component="p"
           title={t`The order failed, and will be retried`}
         >
-          <ServerText text={acme.error} />
+          <RenderedText text={textOf(acme, 'error')} />
         </Alert>
       )}
       {files?.error && (
         <Alert variant="danger" isInline component="p" title={t`The certificate files were refused`}>
-          <ServerText text={files.error} />
+          <RenderedText text={textOf(files, 'error')} />
         </Alert>
       )}
     </>

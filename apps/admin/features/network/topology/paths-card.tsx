@@ -1,5 +1,6 @@
 'use client'
 
+import { textOf } from '@holdfast/api/contract/text-fields'
 import {
   faultsOf,
   type PathView,
@@ -14,11 +15,14 @@ import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
-import { translateText } from '../../../lib/text/translate-text.ts'
+import { renderNodeText } from '../../../lib/text/node-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import css from './topology.module.css'
 
 /** Who has to reach whom, and whether they do: each line a node, each column one that it has to reach. */
+const problemOf = (path: Pick<PathView, 'problem' | 'texts'>): string =>
+  renderNodeText(textOf(path, 'problem') ?? '')
+
 export function PathsCard({ view }: { view: TopologyView }) {
   const may = useAllowed()
   const test = useMutation({
@@ -40,7 +44,9 @@ export function PathsCard({ view }: { view: TopologyView }) {
   const nameOf = (wanted: string) => nodes.find(({ id }) => id === wanted)?.name ?? wanted
   const faults = faultsOf(paths.filter(({ state }) => state === 'closed'))
   // A silent node has the same problem on all its paths.
-  const untested = [...new Set(paths.flatMap(({ state, problem }) => (state === 'unknown' && problem) || []))]
+  const untested = [
+    ...new Set(paths.filter(({ state }) => state === 'unknown').flatMap((path) => problemOf(path) || [])),
+  ]
   return (
     <Card isCompact>
       <CardTitle component="h2">
@@ -71,19 +77,18 @@ export function PathsCard({ view }: { view: TopologyView }) {
         />
         {faults.length + untested.length > 0 && (
           <List className={css.faults}>
-            {faults.map(({ from, to, ports, problem }) => (
-              <ListItem key={[to, ports, problem].join()}>
+            {faults.map(({ from, to, ports, ...fault }) => (
+              <ListItem key={[to, ports, fault.problem].join()}>
                 <Trans>
                   <strong>
                     {ph({ target: nameOf(to) })}, port {ph({ ports: ports.join(', ') })}
                   </strong>{' '}
-                  from {ph({ sources: from.map(nameOf).join(', ') })}:{' '}
-                  {ph({ problem: translateText(problem) })}
+                  from {ph({ sources: from.map(nameOf).join(', ') })}: {ph({ problem: problemOf(fault) })}
                 </Trans>
               </ListItem>
             ))}
             {untested.map((problem) => (
-              <ListItem key={problem}>{t`Not tested: ${{ problem: translateText(problem) }}`}</ListItem>
+              <ListItem key={problem}>{t`Not tested: ${problem}`}</ListItem>
             ))}
           </List>
         )}

@@ -16,6 +16,7 @@ import { downloadFrom } from '../../../lib/download.ts'
 import { formatBytes, formatNumber } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
 import { translateText } from '../../../lib/text/translate-text.ts'
+import { RenderedText } from '../../../live/use-node-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 
 const columns: Column<BackupFile>[] = [
@@ -98,7 +99,7 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
       {failure !== null && !isRunning && (
         <StackItem>
           <Alert variant="danger" isInline title={t`The last backup failed`}>
-            {translateText(failure.message)} (<RelativeTime at={failure.at} />)
+            <RenderedText text={failure.text ?? failure.message} /> (<RelativeTime at={failure.at} />)
           </Alert>
         </StackItem>
       )}

@@ -1,6 +1,8 @@
 'use client'
 
 import { type BackupTargetStatus, targetLocation } from '@holdfast/api/contract/backup-target'
+import { joinTexts } from '@holdfast/api/contract/node-text'
+import { textOf } from '@holdfast/api/contract/text-fields'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import {
@@ -19,7 +21,7 @@ import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { formatDateTime } from '../../../lib/format.ts'
-import { translateText } from '../../../lib/text/translate-text.ts'
+import { RenderedText } from '../../../live/use-node-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { SshKey } from './ssh-key.tsx'
 import { TargetDialog } from './target-dialog.tsx'
@@ -64,7 +66,7 @@ function TargetDetails({ status, isPaused }: { status: BackupTargetStatus; isPau
       {sshPublicKey !== null && <SshKey publicKey={sshPublicKey} />}
       {warnings.length > 0 && (
         <Alert variant="warning" isInline title={t`The backup target needs attention`}>
-          {warnings.join(' ')}
+          <RenderedText text={joinTexts(textOf(status, 'warnings'))} />
         </Alert>
       )}
       {copying !== null && <p role="status">{t`Copying ${{ file: copying }}…`}</p>}
@@ -78,7 +80,8 @@ function TargetDetails({ status, isPaused }: { status: BackupTargetStatus; isPau
             mayChange && <AlertActionLink onClick={() => retry.mutate()}>{t`Retry now`}</AlertActionLink>
           }
         >
-          {translateText(failure.message)} {t`Next attempt: ${{ time: formatDateTime(failure.retryAt) }}.`}
+          <RenderedText text={failure.text ?? failure.message} />{' '}
+          {t`Next attempt: ${{ time: formatDateTime(failure.retryAt) }}.`}
         </Alert>
       )}
       {mayChange && (

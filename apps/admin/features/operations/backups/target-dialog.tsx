@@ -6,6 +6,8 @@ import {
   backupTargetSchema,
   defaultTargetPorts,
 } from '@holdfast/api/contract/backup-target'
+import { joinTexts } from '@holdfast/api/contract/node-text'
+import { textOf } from '@holdfast/api/contract/text-fields'
 import { t } from '@lingui/core/macro'
 import { Alert, ClipboardCopy, FormGroup } from '@patternfly/react-core'
 import { useMutation, useQuery } from '@tanstack/react-query'
@@ -19,7 +21,7 @@ import { TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api } from '../../../lib/api.ts'
-import { translateText } from '../../../lib/text/translate-text.ts'
+import { RenderedText } from '../../../live/use-node-text.ts'
 
 type Values = Record<
   'host' | 'port' | 'share' | 'folder' | 'user' | 'password' | 'hostKey' | 'node',
@@ -187,11 +189,11 @@ export function TargetDialog({ status, onSaved, onClose }: TargetDialogProps) {
               isPlain
               title={t`The connection test passed`}
             >
-              {test.data.warnings?.join(' ')}
+              {test.data.warnings && <RenderedText text={joinTexts(textOf(test.data, 'warnings') ?? [])} />}
             </Alert>
           ) : (
             <Alert variant="danger" isInline title={t`The connection test failed`}>
-              {test.data.problem && translateText(test.data.problem)}
+              <RenderedText text={textOf(test.data, 'problem')} />
             </Alert>
           )}
         </div>

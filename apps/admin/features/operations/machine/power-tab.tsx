@@ -1,6 +1,7 @@
 'use client'
 
 import type { PowerAction } from '@holdfast/api/contract/machine'
+import { textOf } from '@holdfast/api/contract/text-fields'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert, Button, Card, CardBody, CardFooter, CardTitle, Flex, Stack } from '@patternfly/react-core'
@@ -10,7 +11,7 @@ import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api, trpc } from '../../../lib/api.ts'
-import { translateText } from '../../../lib/text/translate-text.ts'
+import { RenderedText } from '../../../live/use-node-text.ts'
 import { RestartButton } from '../../cluster/node/restart-button.tsx'
 import { PlatformNotice } from './platform-notice.tsx'
 
@@ -86,7 +87,12 @@ export function PowerDialog({
           : t`The node is unavailable until someone powers on the machine. You cannot do that from this page.`}
       </p>
       {plan.data?.warning && (
-        <Alert variant="warning" isInline component="p" title={translateText(plan.data.warning)} />
+        <Alert
+          variant="warning"
+          isInline
+          component="p"
+          title={<RenderedText text={textOf(plan.data, 'warning')} />}
+        />
       )}
     </ConfirmDialog>
   )

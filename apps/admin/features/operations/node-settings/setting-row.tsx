@@ -1,11 +1,12 @@
 'use client'
 
+import { textOf } from '@holdfast/api/contract/text-fields'
 import { t } from '@lingui/core/macro'
 import { Button } from '@patternfly/react-core'
 import { LockIcon } from '@patternfly/react-icons/dist/esm/icons/lock-icon'
 import { useState } from 'react'
 import { StatusLabel } from '../../../components/status-label.tsx'
-import { translateText } from '../../../lib/text/translate-text.ts'
+import { RenderedText } from '../../../live/use-node-text.ts'
 import { type LabelledSetting, valueText } from './labelled-settings.ts'
 import css from './settings.module.css'
 
@@ -64,7 +65,11 @@ export function SettingRow({ setting, onChange }: SettingRowProps) {
           )
         )}
       </div>
-      {showsReason && lockReason !== null && <p className={css.reason}>{translateText(lockReason)}</p>}
+      {showsReason && lockReason !== null && (
+        <p className={css.reason}>
+          <RenderedText text={textOf(setting, 'lockReason')} />
+        </p>
+      )}
     </li>
   )
 }

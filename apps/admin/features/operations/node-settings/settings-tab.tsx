@@ -1,6 +1,7 @@
 'use client'
 
 import { nodeSettingRefusal } from '@holdfast/api/contract/permissions/accounts'
+import { textOf } from '@holdfast/api/contract/text-fields'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert, ExpandableSection, SearchInput, Skeleton, Stack, Switch, Title } from '@patternfly/react-core'
@@ -9,7 +10,7 @@ import { useState } from 'react'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
-import { translateText } from '../../../lib/text/translate-text.ts'
+import { RenderedText } from '../../../live/use-node-text.ts'
 import { useUser } from '../../../session/use-permissions.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { RestartButton } from '../../cluster/node/restart-button.tsx'
@@ -66,7 +67,8 @@ export function SettingsTab({ node }: { node: string }) {
       {failure}
       {fileError !== null && (
         <Alert variant="danger" isInline component="h2" title={t`The settings file is invalid`}>
-          {translateText(fileError)} <Trans>Correct it on the machine before the node restarts.</Trans>
+          <RenderedText text={textOf(config.data, 'fileError')} />{' '}
+          <Trans>Correct it on the machine before the node restarts.</Trans>
         </Alert>
       )}
       <PendingRestart node={node} settings={settings} />

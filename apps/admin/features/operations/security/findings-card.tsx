@@ -1,6 +1,7 @@
 'use client'
 
 import type { SecurityFinding } from '@holdfast/api/contract/security'
+import { textOf } from '@holdfast/api/contract/text-fields'
 import { t } from '@lingui/core/macro'
 import { Label } from '@patternfly/react-core'
 import { QuestionCircleIcon } from '@patternfly/react-icons/dist/esm/icons/question-circle-icon'
@@ -8,7 +9,7 @@ import { Fragment, type ReactNode } from 'react'
 import { HelpLink } from '../../../components/page/help-link.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { securityHelp } from '../../../lib/help.ts'
-import { ServerText } from '../../../live/use-server-text.ts'
+import { RenderedText } from '../../../live/use-node-text.ts'
 import { checkTitles } from './labels.ts'
 import css from './security.module.css'
 
@@ -46,28 +47,28 @@ export function FindingsCard({ title, subtitle, findings, details, actions }: Fi
         {title} <span className="hf-subtle">{subtitle}</span>
       </h2>
       <ul>
-        {findings.map(({ check, level, summary, remedy }) => (
+        {findings.map(({ check, level, ...finding }) => (
           <li key={check} className={css.finding} aria-label={checkTitles[check]}>
             <h3>{checkTitles[check]}</h3>
             <div>{levels[level]}</div>
             <div className={css.text}>
               <p>
-                <ServerText text={summary} />
+                <RenderedText text={textOf(finding, 'summary')} />
               </p>
               {details[check]?.map(([label, value]) => (
                 <p key={label + value} className={css.detail}>
                   <span className="hf-subtle">{label}</span> <bdi>{breakAfterColons(value)}</bdi>
                 </p>
               ))}
-              {remedy !== null && (
+              {finding.remedy !== null && (
                 <p className="hf-subtle">
-                  <ServerText text={remedy} />
+                  <RenderedText text={textOf(finding, 'remedy')} />
                 </p>
               )}
             </div>
             <div className={css.actions}>
               {actions[check]}
-              {remedy !== null && <HelpLink section={securityHelp[check]}>{t`Help`}</HelpLink>}
+              {finding.remedy !== null && <HelpLink section={securityHelp[check]}>{t`Help`}</HelpLink>}
             </div>
           </li>
         ))}

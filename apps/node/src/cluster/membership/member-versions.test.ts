@@ -1,3 +1,4 @@
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { expect, test } from 'vitest'
 import { silent, TestPeer } from '../../peer/peer-fixture.ts'
 import { Alerts } from '../../platform/alerts.ts'
@@ -107,7 +108,8 @@ test.each<[string, [string, string | null][], boolean]>([
   await using nodes = await cluster(...members)
   nodes.versions.start({ isAlone: false })
   expect(nodes.calls).toEqual([starts ? 'start' : 'wait'])
-  expect(nodes.versions.waitsBecause).toEqual(
+  const { waitsBecause } = nodes.versions
+  expect(waitsBecause && inEnglish(waitsBecause)).toEqual(
     starts ? null : expect.stringMatching(/node2(, which last ran| runs) version 0.2.0.* 0.3.0 or later/),
   )
 })

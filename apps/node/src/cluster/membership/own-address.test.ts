@@ -1,3 +1,4 @@
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { expect, test } from 'vitest'
 import { OwnAddress } from './own-address.ts'
 
@@ -16,7 +17,7 @@ test('a machine that lost the address by which its cluster knows it says so', ()
   own.confirm()
   expect(own.lost).toBeNull()
   present[1] = '10.78.0.11'
-  expect(own.lost).toMatch(/none of its cluster's addresses \(10\.77\.0\.11\)/)
+  expect(inEnglish(own.lost ?? '')).toMatch(/none of its cluster's addresses \(10\.77\.0\.11\)/)
 })
 
 test('one that never had the address, behind a translation, says nothing', () => {

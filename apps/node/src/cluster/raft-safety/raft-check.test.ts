@@ -1,3 +1,4 @@
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { migrate, nodeMigrations } from '@holdfast/db'
 import Database from 'better-sqlite3'
 import { afterEach, expect, test, vi } from 'vitest'
@@ -43,7 +44,7 @@ test('regression: what another member proved still counts when it does not answe
   check.stop()
   expect(takePart).not.toHaveBeenCalled()
   expect(check.loss).toBe('its Raft log is gone, but b saw that it had one')
-  expect(new RaftPlaces(db, clock).loss).toBe(check.loss)
+  expect(inEnglish(new RaftPlaces(db, clock).loss ?? '')).toBe(check.loss)
 })
 
 test('regression: a new member whose list of members is out of date asks for its place again', async () => {
@@ -73,5 +74,5 @@ test('regression: a new member whose list of members is out of date asks for its
     'etcd exited (code 1): discovery failed: error validating peerURLs {…}: member count is unequal',
   )
   expect(restart).toHaveBeenCalledOnce()
-  expect(places.loss).toBe('the cluster membership has changed since it was added')
+  expect(inEnglish(places.loss ?? '')).toBe('the cluster membership has changed since it was added')
 })

@@ -1,3 +1,4 @@
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { expect, test } from 'vitest'
 import type { Holds } from '../../data/holds.ts'
 import type { NodeValues } from '../../data/node-values.ts'
@@ -38,7 +39,7 @@ test('a later generation of a member holds changes back, over a restart, until t
   node.heard('999-aaaaaaaaaaaa', 'n_stranger')
   expect(reason()).toBeNull()
   node.heard('3-cc', 'n_1')
-  expect(reason()).toContain('holdfast cluster remove node1')
+  expect(inEnglish(reason() ?? '')).toContain('holdfast cluster remove node1')
   const again = start()
   again.look()
   expect(reason()).not.toBeNull()

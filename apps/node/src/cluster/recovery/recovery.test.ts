@@ -1,3 +1,4 @@
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { expect, test } from 'vitest'
 import { whyNotHere } from './recovery.ts'
 
@@ -18,18 +19,20 @@ test('one goes on alone when the majority is lost', () => {
 })
 
 test('not while another one is further ahead', () => {
-  expect(whyNotHere(own, [other('b', true, 8), other('c', false), other('d', false)])).toContain(
-    'recover on that node',
-  )
+  expect(
+    inEnglish(whyNotHere(own, [other('b', true, 8), other('c', false), other('d', false)]) ?? ''),
+  ).toContain('recover on that node')
 })
 
 test('not while a majority can be reached: it may be just electing', () => {
-  expect(whyNotHere(own, [other('b', true)])).toContain('which is a quorum')
-  expect(whyNotHere(own, [other('b', true), other('c', false)])).toMatch(
+  expect(inEnglish(whyNotHere(own, [other('b', true)]) ?? '')).toContain('which is a quorum')
+  expect(inEnglish(whyNotHere(own, [other('b', true), other('c', false)]) ?? '')).toMatch(
     /^2 of 3 nodes.*If b can no longer participate/,
   )
   expect(
-    whyNotHere(own, [other('b', true), other('c', true), other('d', false), other('e', false)]),
+    inEnglish(
+      whyNotHere(own, [other('b', true), other('c', true), other('d', false), other('e', false)]) ?? '',
+    ),
   ).toContain('3 of 5')
 })
 
@@ -37,6 +40,10 @@ test('a node that forgot what it confirmed is no part of a majority', () => {
   const forgot = 'its Raft log is gone'
   expect(whyNotHere(own, [other('b', true, 7, forgot), other('c', false)])).toBeNull()
   expect(whyNotHere({ index: 7, loss: forgot }, [other('b', true), other('c', false)])).toBeNull()
-  expect(whyNotHere(own, [other('b', true, 9, forgot), other('c', false)])).toContain('recover on that node')
-  expect(whyNotHere(own, [other('b', true, 7, forgot), other('c', true)])).toContain('2 of 3')
+  expect(inEnglish(whyNotHere(own, [other('b', true, 9, forgot), other('c', false)]) ?? '')).toContain(
+    'recover on that node',
+  )
+  expect(inEnglish(whyNotHere(own, [other('b', true, 7, forgot), other('c', true)]) ?? '')).toContain(
+    '2 of 3',
+  )
 })

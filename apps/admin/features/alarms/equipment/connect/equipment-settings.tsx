@@ -1,6 +1,8 @@
 'use client'
 
+import type { InputView } from '@holdfast/api/contract/node-config'
 import { type InputKey, inputKinds } from '@holdfast/api/contract/node-config'
+import { textOf } from '@holdfast/api/contract/text-fields'
 import type { ProgramView } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
 import { Alert, Button } from '@patternfly/react-core'
@@ -11,7 +13,7 @@ import { Facts } from '../../../../components/details/facts.tsx'
 import { FailureAlert } from '../../../../components/failures/failure-alert.tsx'
 /** The values to enter in the equipment, under the names that its own settings use. */
 import { paths } from '../../../../lib/paths.ts'
-import { translateText } from '../../../../lib/text/translate-text.ts'
+import { RenderedText } from '../../../../live/use-node-text.ts'
 import { useAllowed } from '../../../../session/use-session.ts'
 import { firewallNotes } from '../../inputs/input-text.ts'
 import type { Inputs } from '../use-inputs.ts'
@@ -143,7 +145,7 @@ export function InputProblems({
           component="p"
           title={t`The input is off on ${{ node: view.node }}. Alarms sent there are lost.`}
         >
-          {translateText(inputOf(view, input)?.error ?? inputOf(view, input)?.lockReason ?? '')}{' '}
+          <RenderedText text={whyOff(inputOf(view, input))} />{' '}
           {!mayChange && t`An owner, operator or installer can turn on an input.`}{' '}
           <a
             href={paths.nodes(view.node, 'inputs')}
@@ -198,3 +200,6 @@ export function WebhookSettings({ url, isSiteName }: { url: string; isSiteName: 
     </>
   )
 }
+
+const whyOff = (input: InputView | undefined) =>
+  input && (textOf(input, 'error') ?? textOf(input, 'lockReason'))

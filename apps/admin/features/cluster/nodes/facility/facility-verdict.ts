@@ -1,8 +1,10 @@
 import type { ClusterView } from '@holdfast/api/contract/cluster'
 import type { SharedAddressView } from '@holdfast/api/contract/shared-address'
+import { textOf } from '@holdfast/api/contract/text-fields'
 import { plural, t } from '@lingui/core/macro'
 import { formatList } from '../../../../lib/format.ts'
 import { paths } from '../../../../lib/paths.ts'
+import { renderNodeText } from '../../../../lib/text/node-text.ts'
 import { translateText } from '../../../../lib/text/translate-text.ts'
 import { faultsOf, type Verdict, verdictOf } from '../../membership/verdict.ts'
 import type { FacilityNode } from './facility-nodes.ts'
@@ -49,10 +51,10 @@ export function facilityVerdict(
   }
 }
 
-function singleVerdict({ writable, reason }: ClusterView): Verdict {
-  return writable
+function singleVerdict(view: ClusterView): Verdict {
+  return view.writable
     ? { look: 'success', title: t`Healthy`, text: t`The core is a single node, without failover.` }
-    : { look: 'danger', title: t`Read-only`, text: translateText(reason ?? '') }
+    : { look: 'danger', title: t`Read-only`, text: renderNodeText(textOf(view, 'reason') ?? '') }
 }
 
 function linkVerdicts(nodes: readonly FacilityNode[]): Verdict[] {

@@ -1,3 +1,4 @@
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { expect, test } from 'vitest'
 import { BackupDisk } from './backup-disk.ts'
 
@@ -16,7 +17,7 @@ test('regression: a backup on the disk of the data is told, when the folder had 
   disks['/mnt/backups'] = 2
   expect(missing('/mnt/backups')).toBeNull()
   disks['/mnt/backups'] = 1
-  expect(missing('/mnt/backups')).toContain('the disk for /mnt/backups is not mounted')
+  expect(inEnglish(missing('/mnt/backups') ?? '')).toContain('the disk for /mnt/backups is not mounted')
   expect(missing('/srv/backups')).toBeNull()
   disks['/mnt/backups'] = 3
   expect(missing('/mnt/backups')).toBeNull()

@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { expect, onTestFinished, test } from 'vitest'
 import { configSchema } from '../../../config/config.ts'
 import { changeProblem, hostProblem } from './change-checks.ts'
@@ -32,7 +33,7 @@ test.each([
   ['10.0.3.2', '10.0.1.50', 'does not have the address'],
   ['node.example', '10.0.1.50', 'must be an IP address'],
 ])('host %s is rejected from %s', (host, client, problem) => {
-  expect(hostProblem(host, client, twoCards)).toContain(problem)
+  expect(inEnglish(hostProblem(host, client, twoCards) ?? '')).toContain(problem)
 })
 
 test('a new HTTPS port must be fixed, free and usable in a browser', async () => {
@@ -48,18 +49,26 @@ test('a new HTTPS port must be fixed, free and usable in a browser', async () =>
   const server = createServer().listen(0, running.host)
   await once(server, 'listening')
   onTestFinished(() => void server.close())
-  expect(await problemOf((server.address() as AddressInfo).port)).toContain('already in use on this machine')
-  expect(await problemOf(running.raftPort)).toContain('raftPort')
-  expect(await problemOf(0)).toContain('lock you out')
-  expect(await problemOf(6000)).toContain('Browsers refuse')
+  expect(inEnglish((await problemOf((server.address() as AddressInfo).port)) ?? '')).toContain(
+    'already in use on this machine',
+  )
+  expect(inEnglish((await problemOf(running.raftPort)) ?? '')).toContain('raftPort')
+  expect(inEnglish((await problemOf(0)) ?? '')).toContain('lock you out')
+  expect(inEnglish((await problemOf(6000)) ?? '')).toContain('Browsers refuse')
   expect(await problemOf(running.port)).toBeNull()
 })
 
 test('a port is locked where other nodes, a container or the firewall depend on it', () => {
   const single = { platform: 'package', isMember: false, hasInputs: true, hasEdges: false } as const
   expect(lockReason('port', null, single)).toBeNull()
-  expect(lockReason('port', null, { ...single, platform: 'container' })).toContain('port mapping')
-  expect(lockReason('port', null, { ...single, hasEdges: true })).toContain('Edge nodes')
-  expect(lockReason('raftPort', null, { ...single, isMember: true })).toContain('cluster nodes')
-  expect(lockReason('peerPort', null, { ...single, platform: 'appliance' })).toContain('firewall')
+  expect(inEnglish(lockReason('port', null, { ...single, platform: 'container' }) ?? '')).toContain(
+    'port mapping',
+  )
+  expect(inEnglish(lockReason('port', null, { ...single, hasEdges: true }) ?? '')).toContain('Edge nodes')
+  expect(inEnglish(lockReason('raftPort', null, { ...single, isMember: true }) ?? '')).toContain(
+    'cluster nodes',
+  )
+  expect(inEnglish(lockReason('peerPort', null, { ...single, platform: 'appliance' }) ?? '')).toContain(
+    'firewall',
+  )
 })

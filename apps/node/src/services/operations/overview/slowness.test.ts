@@ -1,3 +1,4 @@
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { expect, test } from 'vitest'
 import { whatIsSlow } from './slowness.ts'
 
@@ -32,11 +33,13 @@ test.each([
   ['no single node', 400, { ...stages, log: 390 }, well, /no single node as the cause/],
 ] as const)('names %s', (_, ackMs, times, members, line) => {
   const said = whatIsSlow({ ackMs, stages: times, members: [...members] })
-  if (line instanceof RegExp) expect(said).toMatch(line)
-  else expect(said).toBe(line)
+  if (line instanceof RegExp) expect(inEnglish(said ?? '')).toMatch(line)
+  else expect(said && inEnglish(said)).toBe(line)
 })
 
 test('without messages the last changes tell', () => {
-  expect(whatIsSlow({ ackMs: null, stages: { ...stages, log: 500 }, members: well })).toMatch(/takes 503 ms/)
+  expect(
+    inEnglish(whatIsSlow({ ackMs: null, stages: { ...stages, log: 500 }, members: well }) ?? ''),
+  ).toMatch(/takes 503 ms/)
   expect(whatIsSlow({ ackMs: null, stages: null, members: well })).toBeNull()
 })

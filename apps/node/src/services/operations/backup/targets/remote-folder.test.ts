@@ -1,3 +1,4 @@
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { expect, test } from 'vitest'
 import { copyBackup, PermissionError, type RemoteFolder, targetLimits, testFolder } from './remote-folder.ts'
 
@@ -18,7 +19,10 @@ async function copy(present: string[], earlier: string[], faults: Partial<Remote
     ...faults,
   }
   const request = { file, parts: [Buffer.alloc(1)], keep: 2, history: [file, ...earlier] }
-  const problems = await copyBackup(folder, request).catch((error: Error) => [`Failed: ${error.message}`])
+  const problems = await copyBackup(folder, request).then(
+    (texts) => texts.map(inEnglish),
+    (error: Error) => [`Failed: ${error.message}`],
+  )
   return { left: [...files], problems }
 }
 
@@ -51,7 +55,7 @@ test('the test of a folder that forbids reading and deleting passes, with a warn
   const denied = () => Promise.reject(new PermissionError('Denied.'))
   const list = async (name: string) => [{ name, bytes: targetLimits.testBytes }]
   const folder = { list, write: async () => {}, rename: async () => {}, matches: denied, remove: denied }
-  expect(await testFolder({ ...folder, [Symbol.dispose]() {} })).toEqual([
+  expect((await testFolder({ ...folder, [Symbol.dispose]() {} })).map(inEnglish)).toEqual([
     expect.stringContaining('checked only by size'),
     expect.stringContaining('could not be deleted'),
   ])

@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { expect, test } from 'vitest'
 import { serverPassword, serverUser, startSamba, startSshd } from '../../../../../test/file-servers.ts'
 import { folder } from '../../../../../test/integration/backup-steps.ts'
@@ -46,7 +47,7 @@ test('a write-once share receives new copies, although the old ones cannot be pr
   await using server = await startSamba(folder(), place)
   await sleep(4000)
   const request = { file: named(4), parts: [randomBytes(1000)], keep: 2, history }
-  expect(await copyBackup(smb(server.port, 'worm'), request)).toEqual([
+  expect((await copyBackup(smb(server.port, 'worm'), request)).map(inEnglish)).toEqual([
     expect.stringContaining('2 old copies could not be deleted'),
   ])
   expect(readdirSync(place)).toHaveLength(4)
