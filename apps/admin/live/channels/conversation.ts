@@ -74,7 +74,7 @@ export function hasOlder(state: Conversation): boolean {
 
 /** Applies an edit, deletion or reaction, if it acts on this entry. */
 export function revise(entry: Entry, change: Entry): Entry {
-  if (entry.kind !== 'text' || entry.seq !== change.target) return entry
+  if (isChange(entry.kind) || entry.seq !== change.target) return entry
   if (change.kind === 'reaction') return { ...entry, reactions: withReaction(entry.reactions ?? [], change) }
   if ((entry.revision ?? 0) >= change.seq) return entry
   const { files: _, data: __, ...rest } = entry

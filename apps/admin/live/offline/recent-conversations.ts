@@ -15,7 +15,11 @@ export function trim(conversation: Conversation, floor: number): Conversation {
   const retained = conversation.entries.filter(({ seq }) => seq >= floor)
   const entries = limited(retained, 'newer', { rows: storedEntriesMax, entries: withHiddenEntriesMax })
     // An edit is already applied to its message. Its own copy of the text would outlive a deletion.
-    .map((entry) => (isChange(entry.kind) && entry.body !== '' ? { ...entry, body: '' } : entry))
+    .map((entry) =>
+      isChange(entry.kind) && entry.body !== ''
+        ? { ...entry, body: '', ...(entry.data?.nodeText && { data: {} }) }
+        : entry,
+    )
   let characters = 0
   const tooOld = entries.findLastIndex(({ body }) => {
     characters += body.length

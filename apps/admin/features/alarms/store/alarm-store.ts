@@ -6,10 +6,13 @@
  * 3. Alarms that wait in a node's spool join the list from `UnstoredLists`.
  * 4. A response never replaces a frame that arrived after its request.
  */
+
 import type { Client } from '@holdfast/api/client'
 import { type AlarmFrame, type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
 import type { AlarmsApi, AlarmsQuery } from '@holdfast/api/contract/alarms'
+import type { Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
+import { isRewrite } from '@holdfast/api/contract/protocol'
 import {
   type Alarm,
   type AlarmMessage,
@@ -170,6 +173,7 @@ export class AlarmStore {
       // A grouped message causes no frame, but changes its alarm's count.
       client.on('entry', (entry) => {
         if (entry.kind === 'text' && entry.data?.ack) this.lookUp(entry)
+        else if (entry.kind === 'delete' || isRewrite(entry.id)) this.#replaceText(entry)
       }),
       client.on('channel', () => {
         const loaded = this.#loadedChannels
@@ -236,6 +240,13 @@ export class AlarmStore {
       this.#refusal = null
       this.#publish()
     }
+  }
+
+  /** The node sends no frame for an alarm that has ended long ago. */
+  #replaceText({ channel, target, body, data }: Entry): void {
+    for (const [key, alarm] of this.#alarms)
+      if (alarm.channel === channel && (alarm.textSeq ?? alarm.seq) === target && alarm.closed !== null)
+        this.#update(key, { text: body, nodeTexts: data?.nodeText ? [data.nodeText] : [] })
   }
 
   #unsentFor(view: AlarmView): Answer | null {

@@ -2,11 +2,22 @@
 import { isAccessNotice, messageChangeRefusal } from '@holdfast/api/contract/permissions/messages'
 import { useLive } from '../../../live/use-messaging.tsx'
 import { joinedChannel, useUser } from '../../../session/use-permissions.ts'
+import { useAlarms } from '../../alarms/store/use-alarms.ts'
 import type { AnyMessage } from './queued.tsx'
 
 export function useMayChange(action: 'edit' | 'delete', message: AnyMessage): boolean {
   const user = useUser()
-  const facts = { isOwn: message.from === user.id, isAccessNotice: isAccessNotice(message) }
+  const isClosedEscalation = useAlarms(
+    (_, store) =>
+      message.seq !== undefined &&
+      message.data?.escalates !== undefined &&
+      Boolean(store?.of(message)?.closed),
+  )
+  const facts = {
+    isOwn: message.from === user.id,
+    isAccessNotice: isAccessNotice(message),
+    isClosedEscalation,
+  }
   return useLive((state) => {
     const channel = state.channels.get(message.channel)
     return channel !== undefined && messageChangeRefusal(action, user, joinedChannel(channel), facts) === null

@@ -120,7 +120,8 @@ export async function change(
   const waiting = new WaitingEntries()
   const client = await remote.connect({ follow: () => false }, (opened) => waiting.hear(opened))
   demandStore(client)
-  const channel = await channelId(client, remote.api, reference)
+  // An owner may delete a closed escalation in any conversation, so the node decides about an ID.
+  const channel = /^c_\w{20}$/.test(reference) ? reference : await channelId(client, remote.api, reference)
   const message = await findMessage(client, waiting, channel, typed)
   const signal = AbortSignal.timeout(changeTimeoutMs)
   const submit = (id: string) => make(client, channel, message, { id, signal })

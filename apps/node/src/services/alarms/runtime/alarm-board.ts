@@ -1,5 +1,6 @@
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { Entry } from '@holdfast/api/contract/frames'
+import { isRewrite } from '@holdfast/api/contract/protocol'
 import type Database from 'better-sqlite3'
 import type { Listeners } from '../../../data/changes.ts'
 import type { Home } from '../../../data/standing.ts'
@@ -393,12 +394,12 @@ export class AlarmBoard {
 
   /** An edge node receives an alarm before its message, and an edit or deletion may leave the alarm's row unchanged. */
   #refreshTexts(all: readonly EntriesEffect[]): void {
-    if (this.#open.size === 0) return
+    if (this.#open.size + this.#closed.size === 0) return
     const channels = new Set(all.map(({ channelNo }) => channelNo))
     const stale = [...this.#incomplete].filter((id) => channels.has(this.#open.get(id)?.alarm.channelNo ?? 0))
     for (const { channelNo, text } of all) {
-      if (text.includes('"files":')) stale.push(...this.#answeredWithFiles(channelNo, text))
       const isRevised = /"kind":"(edit|delete)"/.test(text)
+      if (isRevised || text.includes('"files":')) stale.push(...this.#targetsOf(channelNo, text))
       if (!isRevised && !text.includes('"joins":')) continue
       for (const { alarm } of this.#open.values()) {
         const isLegacy = alarm.reportedAt === null
@@ -412,10 +413,12 @@ export class AlarmBoard {
     this.#refreshAll(stale)
   }
 
-  #answeredWithFiles(channelNo: number, text: string): string[] {
-    return (JSON.parse(`[${text}]`) as Entry[])
-      .flatMap(({ files, target }) => (files && target && this.#rows.ofMessage(channelNo, target)?.id) || [])
-      .filter((id) => this.#open.has(id))
+  /** The known alarms whose messages the entries attach files to, or that the core has rewritten. */
+  #targetsOf(channelNo: number, text: string): string[] {
+    return (JSON.parse(`[${text}]`) as Entry[]).flatMap(({ id, files, target }) => {
+      const alarm = target && (files || isRewrite(id)) && this.#rows.ofMessage(channelNo, target)?.id
+      return alarm && (this.#open.has(alarm) || (isRewrite(id) && this.#closed.has(alarm))) ? alarm : []
+    })
   }
 
   #refreshAll(ids: readonly string[]): void {

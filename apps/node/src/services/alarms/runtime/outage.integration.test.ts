@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { cutLink, type TestEdge } from '../../../../test/edge-harness.ts'
-import type { Person } from '../../../../test/harness.ts'
+import type { Person, TestNode } from '../../../../test/harness.ts'
 import { Phone } from '../../../../test/pager-client.ts'
 import { nextId } from '../../../../test/raw-client.ts'
 import { settled } from '../../../../test/settled.ts'
-import { sharedFacility } from '../../../../test/shared-facility.ts'
+import { sharedFacility, uniqueName } from '../../../../test/shared-facility.ts'
 import { escalatingChannel, messageCounts, nextAlarm, nextRing, perform } from './runtime-fixture.ts'
 
 const shared = sharedFacility()
@@ -85,6 +85,62 @@ test('alarms are raised, escalated and answered wholly during an outage, across 
     { text: 'Door still open', grouped: 1, closed: { reason: 'all-clear' } },
   ])
   for (const person of [ben, chief]) await expect.poll(() => openAt(edge, person)).toEqual([])
+})
+
+test('escalations from both sides of an outage follow a correction and a deletion, on every read path', async () => {
+  const core = shared.node
+  const { anna, chief, channel, targets } = await escalatingChannel(core)
+  const edge = await shared.edge()
+  const [sender, atCore, atSite] = [
+    await core.connect(anna),
+    await core.connect(chief),
+    await edge.node.connect(chief),
+  ]
+  const [wrong, right] = [uniqueName('wrongdose'), uniqueName('rightdose')]
+  const { seq } = await anna.api.messages.post.mutate({
+    channel,
+    text: wrong,
+    ack: { withinMs: 2000, from: 'any' },
+  })
+  await settled(core, edge.node)
+  edge.line.hold()
+  const copy = await nextAlarm(atSite, (each) => each.channel === targets[1])
+  const shownAt = async (node: TestNode) => {
+    const [api, client] = [node.api(chief.token), node === core ? atCore : atSite]
+    const hits = async (query: string) => (await api.messages.search.query({ text: query })).hits
+    const pages = await Promise.all(targets.map((target) => client.history(target)))
+    const lists = await Promise.all(
+      targets.map((target) => api.alarms.list.query({ channel: target, state: 'all' })),
+    )
+    return JSON.stringify([
+      pages,
+      lists,
+      await hits(wrong),
+      await hits(right),
+      await api.alarms.faults.query({}),
+    ])
+  }
+  sender.send({ t: 'edit', channel, id: nextId(), seq, body: right })
+  await expect.poll(() => shownAt(core)).toContain(right)
+
+  edge.line.repair()
+  await settled(core, edge.node)
+  for (const node of [core, edge.node]) {
+    await expect.poll(() => shownAt(node)).not.toContain(wrong)
+    expect(await shownAt(node)).toContain(`Corrected: ${right}`)
+  }
+  await nextAlarm(atSite, ({ id, text }) => id === copy.id && text.startsWith(`Corrected: ${right}`))
+  await expect.poll(() => openAt(edge, chief)).toMatchObject([{ mine: 'waiting' }, { mine: 'waiting' }])
+
+  const { channel: target, seq: replaced } = (
+    await chief.api.alarms.list.query({ channel: targets[0], state: 'all' })
+  ).alarms.at(-1)
+  const id = nextId()
+  atSite.send({ t: 'delete', channel: target, id, seq: replaced })
+  await atSite.next('entry', (entry) => entry.id === id)
+  sender.send({ t: 'delete', channel, id: nextId(), seq })
+  for (const node of [core, edge.node]) await expect.poll(() => shownAt(node)).not.toContain(right)
+  expect(await openAt(edge, chief)).toEqual([])
 })
 
 test('an alarm rings again at the site if the author of its queued acknowledgement has lost access', async () => {

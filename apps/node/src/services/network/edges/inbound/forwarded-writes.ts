@@ -369,10 +369,7 @@ export class ForwardedWrites {
       throw new HoldfastError('not-member', 'This edge node does not serve this channel.')
     const channelNo = channel.no
     // It may have been stored and removed since, and nothing would show that it comes twice.
-    if (
-      writtenAt !== null &&
-      clock.now() - writtenAt > (retentionDaysOf(directory, channel) ?? Infinity) * dayMs
-    )
+    if (clock.now() - (writtenAt ?? Infinity) > (retentionDaysOf(directory, channel) ?? Infinity) * dayMs)
       throw new HoldfastError('conflict', "This message is older than the channel's retention period.")
     const isKept = target !== null && target >= channel.floor
     if (isKept && writer?.about !== undefined && writer.about !== this.#o.nameAt?.(channelNo, target))
