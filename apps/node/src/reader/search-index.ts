@@ -176,8 +176,10 @@ export class SearchIndex {
     const read = cluster.prepare(
       `SELECT ${entryColumns}, m.sender FROM message m JOIN person p ON p.no = m.sender WHERE m.key > ? AND m.key < ? ORDER BY m.key LIMIT +?`,
     )
-    // A moderator who deletes a file edits somebody else's message.
-    const senderOf = cluster.prepare<[number], number>('SELECT sender FROM message WHERE key = ?').pluck()
+    // A moderator who deletes a file edits somebody else's message. An erasure also edits notices, which are not indexed.
+    const senderOf = cluster
+      .prepare<[number], number>('SELECT sender FROM message WHERE key = ? AND kind = 0')
+      .pluck()
     const insert = index.prepare('INSERT INTO entry (rowid, terms) VALUES (?, ?)')
     const remove = index.prepare('DELETE FROM entry WHERE rowid = ?')
     const expire = index.prepare('DELETE FROM entry WHERE rowid >= ? AND rowid < ?')
@@ -209,8 +211,9 @@ export class SearchIndex {
           const key = messageKey(no, row.target)
           remove.run(key)
           hasRemoved = true
-          if (row.targetBody !== null)
-            keep(key, { sender: senderOf.get(key) ?? 0, body: row.targetBody, files: row.targetFiles })
+          const sender = senderOf.get(key)
+          if (row.targetBody !== null && sender !== undefined)
+            keep(key, { sender, body: row.targetBody, files: row.targetFiles })
         }
       }
       move.run(no, last, floor)
