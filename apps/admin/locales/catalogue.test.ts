@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { runInNewContext } from 'node:vm'
+import { createRenderer } from '@holdfast/api/client/translation/render'
 import { plural, t } from '@lingui/core/macro'
 import { createElement } from 'react'
 import { renderToStaticMarkup } from 'react-dom/server'
@@ -8,11 +9,12 @@ import { describe, expect, test } from 'vitest'
 import { Trans, TranslationProvider } from '../components/trans.tsx'
 import { type Catalogue, languages, translations } from '../lib/text/languages.ts'
 import { renderCatalogues } from './catalogue.ts'
-import { catalogueScripts } from './compile.ts'
-import { extractMessages, readSource, uiFiles } from './extract.ts'
+import { catalogueScripts, nodeMessages } from './compile.ts'
+import { extractMessages, nodeContext, readSource, uiFiles } from './extract.ts'
 import { translationFaults } from './faults.ts'
 import { hardCodedText } from './hard-coded.ts'
 import { expandedTree } from './macros.ts'
+import { nodeTextIds } from './node-texts.ts'
 import { fileOf, patternflyLabels, translateLabels } from './patternfly.ts'
 import { readPo } from './po.ts'
 import { chatFiles, messagesFor } from './scope.ts'
@@ -60,6 +62,23 @@ test.each([
 ] as const)('a faulty translation into %s of "%s" is found: %s', (language, message, translation, fault) =>
   expect(translationFaults(language, { message, translation }).join()).toContain(fault),
 )
+
+test('the node’s texts are the `msg` templates with letters', () => {
+  const code =
+    // biome-ignore lint/suspicious/noTemplateCurlyInString: source code
+    'const a = msg`Taken by ${ok ? msg`you` : name}.\\n`, b = msg`${a}: ${b}`, c = `No tag`, d = sql`SELECT 1`'
+  expect(nodeTextIds(code, 'sample.ts')).toEqual(['Taken by {0}.\n', 'you'])
+})
+
+test('the translation of a node text may add a plural, but must keep the values', () => {
+  const entry = { message: "{0} alarms in '{1}'", context: nodeContext }
+  const translation = '{0, plural, one {# Alarm} other {# Alarme}} in {1}'
+  expect(translationFaults('de', { ...entry, translation })).toEqual([])
+  expect(translationFaults('de', { ...entry, translation: '{0} Alarme' }).join()).toContain('placeholders')
+  const messages = nodeMessages({ id: { ...entry, translation } })
+  const render = createRenderer({ locale: 'de', messages, nameOf: () => undefined, isLocalTime: true })
+  expect(render({ id: entry.message, values: [1, 'ops'] })).toBe('1 Alarm in ops')
+})
 
 test('the scope "chat" has the chat, sign-in, the account and their imports, but no console page', () => {
   const files = chatFiles()

@@ -8,8 +8,8 @@ const hashedFolder = '/_next/static/'
 /** How pages, scripts and style sheets name a chunk or font. */
 const reference = /\b(?:chunks\/[\w.~-]+\.(?:js|css)|media\/[\w.~-]+\.(?:woff2|json))\b/g
 /** All catalogues are cached, so that the language can be changed without a connection. */
-const alwaysCached = /^\/(locales\/|icons\/|icon\.svg$|timer-worker\.js$|manifest\.webmanifest$)/
-const neverCached = /^\/(_next\/|manual\/|sw\.js$)|\.(html|txt)$/
+const alwaysCached = /^\/(locales\/.+\.js$|icons\/|icon\.svg$|timer-worker\.js$|manifest\.webmanifest$)/
+const neverCached = /^\/(_next\/|manual\/|locales\/|sw\.js$)|\.(html|txt)$/
 
 /** Lists the files of a Next export that the service worker caches, following lazy imports from the chat's page. */
 export function listBuildFiles(folder: string, build: string): BuildFiles {

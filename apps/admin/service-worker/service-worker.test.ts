@@ -21,6 +21,7 @@ test('the cache list follows lazy imports and leaves out other pages and the man
     '_next/static/chunks/audit.js': '',
     '_next/static/media/Text.x_1.woff2': '',
     'locales/de.js': '',
+    'locales/de.node.json': '',
     'emoji/en/data.json': '',
     'manual/assets/app.js': '',
   }

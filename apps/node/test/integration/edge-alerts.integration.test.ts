@@ -1,12 +1,16 @@
 /** An edge node's own alerts while its link is down or over its quota. */
+
 import { randomBytes } from 'node:crypto'
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { expect, test } from 'vitest'
 import { perform } from '../../src/services/alarms/runtime/runtime-fixture.ts'
 import { cutLink, startEdge } from '../edge-harness.ts'
 import { eventually, startNode, type TestNode } from '../harness.ts'
+import { Phone } from '../pager-client.ts'
+import { changeSettings } from '../shared-facility.ts'
 import { Volume } from '../volume.ts'
 import { beat, create, events, untilView } from './heartbeat-steps.ts'
 
@@ -33,7 +37,7 @@ async function startSite(options: { dataDir?: string } = {}) {
     (await core.owner.api.messages.page.query({ channel })).entries.flatMap(
       ({ body }) => new RegExp(`^(\\w+): ${code} on pier`).exec(body)?.[1] ?? [],
     )
-  return Object.assign(stack.move(), { core, edge, client, local, central, openAlarm, posts })
+  return Object.assign(stack.move(), { core, edge, person, client, local, central, openAlarm, posts })
 }
 
 test('a full disk rings at a disconnected site and is stored once; a quota delays no alert', async () => {
@@ -59,6 +63,11 @@ test('a full disk rings at a disconnected site and is stored once; a quota delay
   await expect.poll(() => severe(local)).toEqual(['Alert', 'Resolved'])
   expect(await site.openAlarm(core, 'disk')).toBeUndefined()
   expect((await events(core, core.owner, local, 2)).sort()).toEqual(['failed job', 'missing pump'])
+  // The ID and values pass through the site's spool and outbox.
+  const stored = async () => (await core.owner.api.messages.page.query({ channel: local })).entries
+  const failed = (await stored()).find(({ body }) => body.startsWith('Heartbeat failed'))!
+  expect(JSON.stringify(failed.data?.nodeText)).toContain('Heartbeat failed: {0} has reported a failure.')
+  expect(inEnglish(failed.data!.nodeText!)).toBe(failed.body)
 
   const { edges, nodeLogs } = core.owner.api
   await client.say(local, randomBytes(3000).toString('hex'))
@@ -79,13 +88,20 @@ test('an outage rings on both sides, and neither a restart nor the merge repeats
   tags: 'full',
 }, async () => {
   await using site = await startSite()
-  const { core, edge, client, local, central, posts, openAlarm } = site
+  const { core, edge, person, client, local, central, posts, openAlarm } = site
+  await changeSettings(core, { deviceApproval: 'auto' })
+  await person.api.auth.setLanguage.mutate({ language: 'de' })
+  const pager = await new Phone(core, await person.api.pagers.add.mutate({ name: 'Phone' })).stream()
   const outage = 'site-disconnected'
   const rings = (node: TestNode) =>
     expect.poll(() => openAlarm(node, outage), { timeout: 90_000 }).toBeDefined()
   await cutLink(edge)
   await edge.node.http().call('/metrics', {})
   for (const node of [edge.node, core]) await rings(node)
+  // Regression: this alarm was English in every language.
+  expect((await pager.until(outage)).message).toMatch(
+    /^Systemalarm: site-disconnected auf pier\n.*Verbindung/,
+  )
   for (const code of [outage, 'metrics-refused']) {
     perform(client, 'acknowledge', await eventually(code, () => openAlarm(edge.node, code)))
     await expect.poll(() => openAlarm(edge.node, code)).toBeUndefined()

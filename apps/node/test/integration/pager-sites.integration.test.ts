@@ -88,7 +88,7 @@ test('it rings, repeats, answers and catches up for an unreplicated channel, whi
 })
 
 test('it uses its owner’s language for forwarded and replicated channels, but keeps the alarm’s text', async () => {
-  const { core, api, ann, bo, local, pager, post, phone } = await setUp()
+  const { core, api, ann, bo, chat, local, pager, post, phone } = await setUp()
   await ann.api.auth.setLanguage.mutate({ browserLanguage: 'de' })
   await api.alarmPolicy.set.mutate({ channel: local, steps: [{ people: [ann.id] }] })
   const stream = await phone.stream()
@@ -102,6 +102,25 @@ test('it uses its owner’s language for forwarded and replicated channels, but 
   await stream.until(titled('Übernommen von ', 'Ton zu beenden'))
   await post('Restart the node.', { channel: local, ack: { ...ack, withinMs: 1000 } })
   await stream.until(titled('', 'Restart the node.\n\nNicht quittierter Alarm von '))
+
+  // Regression: a full stop in a name turned the escalation's note English.
+  await api.people.update.mutate({ id: bo.id, displayName: 'Stellv. Schichtleiter' })
+  await post('Muster', { channel: local, ack: { withinMs: 1000, from: 'all' } })
+  await stream.until(({ message = '' }) =>
+    /^Muster\n\n[^\n]*Keine Antwort[^\n]*Stellv\. Schichtleiter/.test(message),
+  )
+
+  // Only a node gives a message an ID with values.
+  const nodeText = { id: 'All clear' }
+  const forger = await core.connect(bo)
+  for (const [client, id] of [
+    [forger, 'core'],
+    [chat, 'site'],
+  ] as const) {
+    client.send({ t: 'send', channel: local, id, body: nodeText.id, nodeText, data: { nodeText } })
+    expect(await forger.next('entry', (entry) => entry.id === id)).not.toHaveProperty('data')
+  }
+  await expect(post(nodeText.id, { nodeText })).rejects.toThrow(/nodeText/)
 
   await ann.api.auth.setLanguage.mutate({ language: 'fr' })
   expect(await ann.api.auth.me.query()).toMatchObject({ language: 'fr', browserLanguage: 'de' })

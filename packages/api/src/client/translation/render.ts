@@ -46,7 +46,7 @@ const formatTime = (locale: string, timeMs: number, timeZone: string | undefined
       day: 'numeric',
       month: 'short',
       year: 'numeric',
-      hour: 'numeric',
+      hour: '2-digit',
       minute: '2-digit',
     },
     ...(Math.floor(timeMs / 1000) % 60 !== 0 && { second: '2-digit' }),
