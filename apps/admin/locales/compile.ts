@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto'
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Sentences } from '@holdfast/api/client/translation/sentences'
+import type { Sentences } from '@holdfast/api/client/translation/frozen-sentences'
 import type { CatalogType } from '@lingui/conf'
 import type { Messages } from '@lingui/core'
 import { compileMessageOrThrow } from '@lingui/message-utils/compileMessage'

@@ -1,5 +1,4 @@
-/** Translates text that arrives in English: from packages/api, from the node, and in prerendered page titles. */
-import { sentenceTranslator, type Translate } from '@holdfast/api/client/translation/sentences'
+/** Translates the browser's own plain English: form messages of packages/api, and prerendered page titles. The node's texts use node-text.ts. */
 
 const placeholder = /\{(\d+)\}/g
 /** Longer text stays English, which limits the time that a pattern can take. */
@@ -34,21 +33,12 @@ export function textTranslator(texts: Readonly<Record<string, string>>): (englis
   return translate
 }
 
-let translateSentences: Translate | null = null
-
-/** Null in English, and until the server's part of the catalogue has loaded. */
-export function serverTranslator(): Translate | null {
-  const sentences = globalThis.holdfastParts?.frozen
-  if (sentences) translateSentences ??= sentenceTranslator(sentences)
-  return translateSentences
-}
-
 let plain: { texts: object; translate: (english: string) => string } | undefined
 
-/** Returns text that has no translation unchanged. The chat's components use `useServerText` for text of the node. */
+/** Returns text that has no translation unchanged. */
 export function translateText(english: string): string {
   const texts = globalThis.holdfastCatalogue?.texts
   if (texts === undefined) return english
   if (plain?.texts !== texts) plain = { texts, translate: textTranslator(texts) }
-  return (Object.hasOwn(texts, english) ? null : serverTranslator()?.(english)) ?? plain.translate(english)
+  return plain.translate(english)
 }

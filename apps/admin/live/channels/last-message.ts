@@ -1,7 +1,7 @@
 /** Keeps a channel's last message, which the node sends in `ready`, up to date. */
 
 import { needsParser } from '@holdfast/api/client/markdown/tree'
-import { previewSource } from '@holdfast/api/client/translation/entries'
+import { previewSource } from '@holdfast/api/client/translation/frozen-entries'
 import type { ChannelState, Entry, LastMessage } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { previewNodeText, previewText } from '@holdfast/api/contract/preview-text'

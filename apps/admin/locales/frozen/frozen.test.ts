@@ -1,5 +1,5 @@
-import { translateEntry } from '@holdfast/api/client/translation/entries'
-import { fillIn, sentenceTranslator } from '@holdfast/api/client/translation/sentences'
+import { translateEntry } from '@holdfast/api/client/translation/frozen-entries'
+import { fillIn, sentenceTranslator } from '@holdfast/api/client/translation/frozen-sentences'
 import { expect, test } from 'vitest'
 import { frozenSentences } from '../compile.ts'
 

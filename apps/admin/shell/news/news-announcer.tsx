@@ -3,8 +3,8 @@ import { t } from '@lingui/core/macro'
 import { useSpokenText } from '../../features/messaging/rich-text/use-tree.ts'
 import { channelTitle } from '../../live/channels/channel-looks.tsx'
 import { useAuthorOf } from '../../live/people/use-authors.tsx'
+import { useEntryText } from '../../live/use-entry-text.ts'
 import { useLive } from '../../live/use-messaging.tsx'
-import { useEntryText } from '../../live/use-server-text.ts'
 
 /** Longer texts are cut when they are read out; the whole is in the channel. */
 const spokenCharacters = 200

@@ -1,7 +1,7 @@
 'use client'
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import { t } from '@lingui/core/macro'
-import { EntryText } from '../../../live/use-server-text.ts'
+import { EntryText } from '../../../live/use-entry-text.ts'
 import css from './alarms.module.css'
 import { Attachments } from './attachments.tsx'
 

@@ -1,6 +1,6 @@
 'use client'
 import { t } from '@lingui/core/macro'
-import { EntryText } from '../../../live/use-server-text.ts'
+import { EntryText } from '../../../live/use-entry-text.ts'
 import type { Alarm } from '../store/alarm.ts'
 import css from './alarms.module.css'
 

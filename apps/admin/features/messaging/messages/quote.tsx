@@ -1,6 +1,6 @@
 'use client'
 import { isSameMessage, type MessageRef } from '@holdfast/api/client/queued'
-import type { TextOrigin } from '@holdfast/api/client/translation/entries'
+import type { TextOrigin } from '@holdfast/api/client/translation/frozen-entries'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'

@@ -1,8 +1,8 @@
 'use client'
 import { type MessageText, needsParser, type TextNode } from '@holdfast/api/client/markdown/tree'
-import type { TextOrigin } from '@holdfast/api/client/translation/entries'
+import type { TextOrigin } from '@holdfast/api/client/translation/frozen-entries'
 import { useEffect, useState } from 'react'
-import { useEntryText } from '../../../live/use-server-text.ts'
+import { useEntryText } from '../../../live/use-entry-text.ts'
 
 type Parser = typeof import('@holdfast/api/client/markdown/parse')
 let loaded: Parser | undefined

@@ -2,12 +2,12 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { createRenderer, type Render, type RendererOptions } from '@holdfast/api/client/translation/render'
 import {
   type Sentences,
   sentenceTranslator,
   type Translate,
-} from '@holdfast/api/client/translation/sentences'
+} from '@holdfast/api/client/translation/frozen-sentences'
+import { createRenderer, type Render, type RendererOptions } from '@holdfast/api/client/translation/render'
 import { inEnglish, type TextValue } from '@holdfast/api/contract/node-text'
 import type Database from 'better-sqlite3'
 import type { Logger } from '../../../platform/logger.ts'

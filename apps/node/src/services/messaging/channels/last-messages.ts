@@ -1,5 +1,5 @@
 import { messagePlainText } from '@holdfast/api/client/markdown/parse'
-import { previewSource } from '@holdfast/api/client/translation/entries'
+import { previewSource } from '@holdfast/api/client/translation/frozen-entries'
 import type { LastMessage } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { kindNumber } from '@holdfast/api/contract/operations'

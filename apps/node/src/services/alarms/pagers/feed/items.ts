@@ -1,7 +1,7 @@
 /** The texts of messages and alarms. With the facility setting `pagerText` off, they name neither text, person nor channel. */
 
 import { messagePlainText } from '@holdfast/api/client/markdown/parse'
-import { translateEntry } from '@holdfast/api/client/translation/entries'
+import { translateEntry } from '@holdfast/api/client/translation/frozen-entries'
 import { nodeTextOf, type WithNodeTexts } from '@holdfast/api/client/translation/render'
 import type { AlarmRef, CloseReason } from '@holdfast/api/contract/alarm-state'
 import { deadlineValue } from '@holdfast/api/contract/duration'

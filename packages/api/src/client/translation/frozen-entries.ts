@@ -1,11 +1,14 @@
-/** Finds and translates the parts of a message that the node wrote. Any client may use the node's client IDs, so the sender must match too. */
+/**
+ * Translates the entries that a node stored without an ID and values, before 0.5.0. Their formats are final, so this file does not change.
+ * Any client may use the node's client IDs, so the sender must match too.
+ */
 
 import { dutyNoticeKind } from '../../contract/duty-notices.ts'
 import type { LastMessage } from '../../contract/frames.ts'
 import { limits } from '../../contract/limits.ts'
 import type { PersonView } from '../../contract/people.ts'
+import type { Translate } from './frozen-sentences.ts'
 import type { WithNodeTexts } from './render.ts'
-import type { Translate } from './sentences.ts'
 
 /** An entry, an alarm or a queued message. */
 export interface TextOrigin extends WithNodeTexts {

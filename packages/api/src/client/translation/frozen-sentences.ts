@@ -1,6 +1,6 @@
 /**
- * Translates English text of the node by matching it against the sentences of a catalogue. This also works for stored text and for
- * text of other nodes. In a sentence, `{0}`, `{1}`… are values, which are copied, and `{reason}` is a nested message.
+ * Matches the English of entries from before 0.5.0 against the frozen catalogue (apps/admin/locales/frozen). No other text may use this.
+ * In a sentence, `{0}`, `{1}`… are values, which are copied, and `{reason}` is a nested message.
  */
 
 /** Translations by English sentence. */
