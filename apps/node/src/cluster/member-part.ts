@@ -1,10 +1,10 @@
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import { inEnglish, msg } from '@holdfast/api/contract/node-text'
-import { asNodeText, type Text } from '@holdfast/api/contract/text-fields'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Authority } from '../data/authority.ts'
 import type { Part, Status } from '../data/part.ts'
 import type { Standing } from '../data/standing.ts'
-import { wording } from '../platform/texts.ts'
+import { asNodeText, wording } from '../platform/texts.ts'
 import type { ClusterNode } from './cluster-node.ts'
 import { confirmationsOf } from './membership/confirmations.ts'
 

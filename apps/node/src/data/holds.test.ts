@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { msg } from '@holdfast/api/contract/node-text'
 import { migrate, nodeMigrations, openDatabase } from '@holdfast/db'
 import { expect, onTestFinished, test } from 'vitest'
 import { Alerts } from '../platform/alerts.ts'
@@ -22,6 +23,12 @@ function openNode() {
     return { alerts, holds: new Holds(values, alerts) }
   }
 }
+
+test('a reason keeps its ID and values over a restart', () => {
+  const start = openNode()
+  start().holds.set('clone', msg`${'node2'} runs as this node.`)
+  expect(start().holds.reason).toEqual({ id: '{0} runs as this node.', values: ['node2'] })
+})
 
 test('a reason lasts over a restart until it is released, and others stay', () => {
   const start = openNode()

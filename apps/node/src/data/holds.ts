@@ -1,10 +1,11 @@
 import { inEnglish } from '@holdfast/api/contract/node-text'
 import { nodeTextFor } from '@holdfast/api/contract/node-text-schema'
-import { asNodeText, type Text } from '@holdfast/api/contract/text-fields'
+import type { Text } from '@holdfast/api/contract/text-fields'
 import { optionalTexts } from '@holdfast/api/contract/texts-schema'
 import * as z from 'zod'
 import type { AlertCode } from '../platform/alert-codes.ts'
 import type { Alerts } from '../platform/alerts.ts'
+import { asNodeText } from '../platform/texts.ts'
 import type { NodeValues } from './node-values.ts'
 
 /** Row of node_setting. */

@@ -1,5 +1,5 @@
 import type { HomeLine } from '@holdfast/api/contract/frames'
-import { inEnglish } from '@holdfast/api/contract/node-text'
+import { inEnglish, msg } from '@holdfast/api/contract/node-text'
 import type { Pace, StatusView } from '@holdfast/api/contract/overview'
 import type { Text } from '@holdfast/api/contract/text-fields'
 import type { EdgeLog } from '../edge/edge-log.ts'
@@ -115,7 +115,7 @@ export function gatewayStanding(
   const why = (graceMs: number) => {
     const { isLive, since, refused } = home.state
     if (isLive || Math.abs(clock.now() - (since ?? 0)) < graceMs) return refused
-    return refused ?? 'This gateway has no connection to the core; nothing is lost.'
+    return refused ?? msg`This gateway has no connection to the core; nothing is lost.`
   }
   return {
     ...edgeStanding(home),

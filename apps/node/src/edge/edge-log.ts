@@ -1,4 +1,5 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import type { FacilityTime } from '../log/facility-time.ts'
 import { LinkPeers } from '../log/link-peers.ts'
 import type { Commit, Log, Settle } from '../log/log.ts'
@@ -255,7 +256,7 @@ export class EdgeLog implements Log {
   /** @throws HoldfastError `no-quorum` while the line is cut */
   async readIndex(): Promise<void> {
     const answer = await this.requests.ask((n) => ({ t: 'ask', n }))
-    if (answer === null || isRefusal(answer)) throw noChanges('The core did not report its latest state.')
+    if (answer === null || isRefusal(answer)) throw noChanges(msg`The core did not report its latest state.`)
   }
 
   /** Asks the core for a token's session, and returns whether it answered. `remote` is null for a token that the core just issued. */
@@ -414,6 +415,6 @@ const changesAccess = (effect: Effect): boolean =>
 const usedUp = () =>
   new HoldfastError(
     'busy',
-    "This site's link to the core has used up its hourly quota; try again within 1 hour.",
+    msg`This site's link to the core has used up its hourly quota; try again within 1 hour.`,
     { retryAfterMs: watchMs },
   )

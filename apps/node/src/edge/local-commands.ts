@@ -1,3 +1,4 @@
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Settle } from '../log/log.ts'
 import { noChanges } from '../log/settle.ts'
 import type { Clock } from '../platform/clock.ts'
@@ -28,7 +29,7 @@ export const localCommands =
     if (name === 'session.create' && !isLive())
       return void log.offline.open(payload as SessionPayload, settle)
     if (name !== 'channel.direct' || !keepsEntries)
-      throw noChanges('The link to the core is down, so this change is not possible; try again later.')
+      throw noChanges(msg`The link to the core is down, so this change is not possible; try again later.`)
     const at = clock.now()
     const opened = (id: string) => {
       tell([{ e: 'changed', kind: 'channel', id }], at)

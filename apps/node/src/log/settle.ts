@@ -1,6 +1,6 @@
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
-import type { NodeText } from '@holdfast/api/contract/node-text'
+import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { FairQueue } from '../platform/fair-queue.ts'
 import type { Outcome } from '../state/machine.ts'
 import type { Settle } from './log.ts'
@@ -36,12 +36,12 @@ export function settleOne(settle: Settle, outcome: number | Outcome | undefined,
 }
 
 export const shuttingDown = () =>
-  new HoldfastError('shutting-down', 'This node is shutting down; connect again in a moment.')
+  new HoldfastError('shutting-down', msg`This node is shutting down; connect again in a moment.`)
 /** This node takes no changes now; the client keeps the message, and looks for a node that does. */
 export const noChanges = (reason: string | NodeText) =>
   new HoldfastError('no-quorum', reason, { retryAfterMs: 1000 })
 export const isWithoutMajority = (error: unknown): boolean =>
   error instanceof HoldfastError && error.code === 'no-quorum'
-const busy = () => new HoldfastError('busy', 'The node is overloaded; send again in a moment.')
+const busy = () => new HoldfastError('busy', msg`The node is overloaded; send again in a moment.`)
 export const lostWriter = () =>
   new HoldfastError('internal', 'The writer thread failed; the node is restarting.')

@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { ruleOf } from '@holdfast/api/contract/operations'
 import fc from 'fast-check'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -9,7 +10,7 @@ import { leftBy } from '../../src/data/left-messages.ts'
 import { newRecoveryKey } from '../../src/services/operations/backup/recovery-key.ts'
 import { isAlarmOperation } from '../../src/state/alarms/alarm-access.ts'
 import { courierWith, cutLink, startEdge, type TestEdge } from '../edge-harness.ts'
-import { upload } from '../file-client.ts'
+import { ask, upload } from '../file-client.ts'
 import { eventually, type Person, startNode, type TestNode } from '../harness.ts'
 import { holdfast } from '../node-process.ts'
 import { type OperationCase, operationCases } from '../operation-cases.ts'
@@ -182,6 +183,37 @@ test('forwarded by an edge node', async () => {
   const script = await prepare(all)
   await run(script, 'link')
   expect(await resultOf(script)).toEqual(direct.all)
+})
+
+test('a refusal keeps its ID and values on every path', async () => {
+  const channel = await core.newChannel([ann, bo])
+  await settled(core, edge.node)
+  const refusal = {
+    message: 'Cannot reply to entry 999: it does not exist in this channel.',
+    text: { id: 'Cannot reply to entry {0}: it does not exist in this channel.', values: [999] },
+  }
+  const post = { channel, text: 'reply', reply: 999 }
+  for (const node of [core, edge.node]) {
+    const client = await node.connect(ann)
+    client.send({ t: 'send', channel, id: 'reply', body: post.text, reply: post.reply })
+    expect(await client.next('error')).toMatchObject(refusal)
+    await client.close()
+    await expect(node.api(ann.token).messages.post.mutate(post)).rejects.toMatchObject(refusal)
+  }
+
+  // The core calls the edge node.
+  const { nodeConfig } = core.owner.api
+  const reason = { id: 'The flag {0} sets this value.', values: ['--data'] }
+  const { settings } = await nodeConfig.get.query({ node: edge.id })
+  expect(settings.find(({ key }) => key === 'dataDir')?.texts).toEqual({ lockReason: reason })
+  await expect(nodeConfig.set.mutate({ node: edge.id, key: 'dataDir', value: '/x' })).rejects.toMatchObject({
+    text: { id: 'The setting {0} is locked. {1}', values: ['dataDir', reason] },
+  })
+
+  const headers = { 'upload-length': String(2 ** 33), 'upload-metadata': `filename ${btoa('big.bin')}` }
+  const answer = await ask(core, ann, '/files/uploads', { method: 'POST', headers })
+  const text = JSON.parse(decodeURIComponent(String(answer?.headers['holdfast-error-text'])))
+  expect([text.id, `${inEnglish(text)}\n`]).toEqual(['The file exceeds the limit of {0} MB.', answer?.body])
 })
 
 test('queued at a site', async () => {

@@ -3,18 +3,10 @@
  * the field's name: `{ reason: 'No quorum.', texts: { reason: { id: 'No quorum.' } } }`. Older nodes send no `texts`.
  * A field named `message` has `text` beside it instead, as in errors, frames and alerts.
  */
-import { inEnglish, joinTexts, type NodeText } from './node-text.ts'
+import { inEnglish, type NodeText } from './node-text.ts'
 
 /** A string is shown as it is, in every language. */
 export type Text = string | NodeText
-
-export const asNodeText = (text: Text): NodeText => (typeof text === 'string' ? joinTexts([text]) : text)
-
-/** A text that exceeds the limit becomes its shortened English. */
-export function limitText(text: Text, maxChars: number): Text {
-  const english = inEnglish(text)
-  return english.length <= maxChars ? text : english.slice(0, maxChars)
-}
 
 export type Texts = Record<string, Text | Text[]>
 

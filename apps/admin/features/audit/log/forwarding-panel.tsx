@@ -16,7 +16,7 @@ import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { HelpLink } from '../../../components/page/help-link.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { formatDateTime, formatNumber } from '../../../lib/format.ts'
-import { translateText } from '../../../lib/text/translate-text.ts'
+import { RenderedText } from '../../../live/use-node-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { ForwardingDialog } from './forwarding-dialog.tsx'
 
@@ -33,7 +33,7 @@ export function ForwardingSection() {
           component="p"
           title={t`Audit forwarding has been failing since ${{ time: formatDateTime(status.failure.since) }}`}
         >
-          {translateText(status.failure.message)}
+          <RenderedText text={status.failure.text ?? status.failure.message} />
         </Alert>
       )}
       <ExpandableSection
@@ -87,7 +87,7 @@ function ForwardingPanel({ status }: { status: AuditForwardingStatus }) {
           component="p"
           title={test.data.problem === null ? t`Connection test passed` : t`Connection test failed`}
         >
-          {test.data.problem && translateText(test.data.problem.message)}
+          <RenderedText text={test.data.problem?.text ?? test.data.problem?.message} />
         </Alert>
       )}
       {mayConfigure && (

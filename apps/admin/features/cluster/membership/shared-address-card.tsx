@@ -5,6 +5,7 @@ import {
   type SharedAddressView,
   sharedAddressInput,
 } from '@holdfast/api/contract/shared-address'
+import { textOf } from '@holdfast/api/contract/text-fields'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert, Button, Card, CardBody, CardTitle, Content, Flex, Stack } from '@patternfly/react-core'
@@ -23,7 +24,7 @@ import { useToasts } from '../../../components/notice/toasts.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
-import { translateText } from '../../../lib/text/translate-text.ts'
+import { RenderedText } from '../../../live/use-node-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 
 const refreshMs = 2000
@@ -142,13 +143,15 @@ function AddressFacts({ view }: { view: SharedAddressView }) {
   )
 }
 
-function NodeState({ node: { state, problem } }: { node: SharedAddressNode }) {
+function NodeState({ node }: { node: SharedAddressNode }) {
+  const { state } = node
   if (state === 'holder') return <strong>{t`Holds the address`}</strong>
   if (state === 'standby') return <StatusLabel status="ok">{t`Ready to take over`}</StatusLabel>
   if (state !== 'unavailable') return <StatusLabel status={state} />
   return (
     <>
-      <StatusLabel status="warning">{t`Cannot take over`}</StatusLabel> {translateText(problem ?? '')}
+      <StatusLabel status="warning">{t`Cannot take over`}</StatusLabel>{' '}
+      <RenderedText text={textOf(node, 'problem')} />
     </>
   )
 }

@@ -1,5 +1,6 @@
 /** Applies an operation: the checks that all kinds share, then the handler of its kind. */
 
+import { msg } from '@holdfast/api/contract/node-text'
 import { kindNumber, type OperationName, operations, ruleOf } from '@holdfast/api/contract/operations'
 import { admitParticipant } from '../alarms/alarm-access.ts'
 import { type Applying, refuse } from '../applying.ts'
@@ -47,7 +48,7 @@ export function applyOperation(applying: Applying, operation: Operation): Stored
   const { directory } = applying
   const { name, channelNo, personNo, edge, queued } = operation
   if (edge !== undefined && !directory.edgesByNo.has(edge))
-    refuse('forbidden', 'The edge node that forwarded this message was removed.')
+    refuse('forbidden', msg`The edge node that forwarded this message was removed.`)
   const by = admitParticipant(directory, operation, directory.peopleByNo.get(personNo))
   if (queued === undefined) return handlers[name](applying, operation, by)
   const sender = directory.people.get(queued.from)?.no ?? 0
@@ -61,7 +62,7 @@ export function applyOperation(applying: Applying, operation: Operation): Stored
   const isOwn = sender === personNo && queued.id !== operation.clientId
   if (withdraws && isOwn && key === undefined && operation.writtenAt !== undefined)
     return applyWithdrawal(applying, operation, by)
-  return refuse('not-found', 'The queued message that this refers to was not delivered.')
+  return refuse('not-found', msg`The queued message that this refers to was not delivered.`)
 }
 
 /** For an operation that acts on a message: a repeated one succeeds even if the message has changed since. */

@@ -5,7 +5,6 @@ import { plural, t } from '@lingui/core/macro'
 import { formatList } from '../../../../lib/format.ts'
 import { paths } from '../../../../lib/paths.ts'
 import { renderNodeText } from '../../../../lib/text/node-text.ts'
-import { translateText } from '../../../../lib/text/translate-text.ts'
 import { faultsOf, type Verdict, verdictOf } from '../../membership/verdict.ts'
 import type { FacilityNode } from './facility-nodes.ts'
 
@@ -19,7 +18,7 @@ const severity = { danger: 0, warning: 1, success: 2 }
 export function facilityVerdict(
   cluster: ClusterView,
   nodes: readonly FacilityNode[],
-  shared?: Pick<SharedAddressView, 'holders' | 'problems'>,
+  shared?: Pick<SharedAddressView, 'holders' | 'problems' | 'texts'>,
 ): FacilityVerdict {
   const isCluster = cluster.mode === 'cluster'
   const [availability, network] = [paths.nodesView('availability'), paths.nodesView('network')]
@@ -42,9 +41,9 @@ export function facilityVerdict(
           path: paths.nodes(member.name),
         })),
       ),
-      ...(shared?.problems ?? []).map((text) => ({
+      ...(shared ? textOf(shared, 'problems') : []).map((text) => ({
         subject: t`Shared address`,
-        text: translateText(text),
+        text: renderNodeText(text),
         path: availability,
       })),
     ],

@@ -58,7 +58,7 @@ export class InputPorts {
     for (const key of inputKeys) {
       const listener = await this.#open(key, this.#o.config[key])
       if (listener.error !== null && this.#o.settingsFile.overrideOf(key) !== null)
-        throw new ConfigError(`The setting ${key} cannot be used. ${listener.error}`)
+        throw new ConfigError(msg`The setting ${key} cannot be used. ${listener.error}`)
       this.#replace(key, listener)
     }
   }
@@ -94,7 +94,7 @@ export class InputPorts {
     else this.#replace(key, listener)
   }
 
-  stateOf(key: InputKey): Pick<InputView, 'port' | 'state' | 'error'> {
+  stateOf(key: InputKey): Pick<InputView, 'port' | 'state' | 'error' | 'texts'> {
     const { port = 0, error = null } = this.#listeners.get(key) ?? {}
     return {
       port,

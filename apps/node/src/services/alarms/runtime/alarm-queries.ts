@@ -10,6 +10,7 @@ import type {
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
+import { msg } from '@holdfast/api/contract/node-text'
 import type Database from 'better-sqlite3'
 import type { Part } from '../../../data/part.ts'
 import type { Clock } from '../../../platform/clock.ts'
@@ -136,7 +137,7 @@ export class AlarmQueries implements Part, AlarmsApi {
     if (!mayManage(directory, alarm, personNo))
       throw new HoldfastError(
         'forbidden',
-        'Only its sender or a manager of the channel may see the recipients of an alarm.',
+        msg`Only its sender or a manager of the channel may see the recipients of an alarm.`,
       )
     const answers = new Map(this.#source.acknowledgements(alarm.id).map((each) => [each.personNo, each]))
     const asked = this.#recipientsOf(alarm)

@@ -271,7 +271,7 @@ export class FileUploads {
     const { id, name } = own.reduce((a, b) => (b.expiresAt < a.expiresAt ? b : a))
     throw new HoldfastError(
       'too-many',
-      `You have ${uploadsPerPerson} unfinished uploads. Finish or cancel one. The oldest is ${name}: it expires after 1 day, or you can delete it with "holdfast files delete ${id}".`,
+      msg`You have ${uploadsPerPerson} unfinished uploads. Finish or cancel one. The oldest is ${name}: it expires after 1 day, or you can delete it with "holdfast files delete ${id}".`,
     )
   }
 
@@ -355,10 +355,10 @@ function sumsOf({ db }: Authority): Sum {
 }
 
 const tooLong = (size: number) =>
-  new HoldfastError('too-large', `The upload exceeds its declared size of ${size} bytes.`)
+  new HoldfastError('too-large', msg`The upload exceeds its declared size of ${size} bytes.`)
 
 const unknownUpload = () =>
-  new HoldfastError('not-found', 'This upload was not found on this node. Start it again.')
+  new HoldfastError('not-found', msg`This upload was not found on this node. Start it again.`)
 
 function refusalOf(why: 'moved' | 'full' | 'unknown'): HoldfastError {
   if (why === 'full') return noRoom()

@@ -17,6 +17,7 @@ import type {
 } from '@holdfast/api/contract/channels'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { searchText } from '@holdfast/api/contract/name-text'
+import { msg } from '@holdfast/api/contract/node-text'
 import { seesChannel, topicRefusal, unknownChannel } from '@holdfast/api/contract/permissions/channels'
 import { managesAllChannels } from '@holdfast/api/contract/permissions/facts'
 import { demand, errorOf } from '@holdfast/api/contract/permissions/refusal'
@@ -150,7 +151,7 @@ export class ChannelsService implements Part {
     demandCreator(this.directory, caller)
     // Concurrent calls would all pass the quota check.
     if (this.creators.has(caller.personId))
-      throw new HoldfastError('conflict', 'Your previous channel is still being created. Try again.')
+      throw new HoldfastError('conflict', msg`Your previous channel is still being created. Try again.`)
     this.creators.add(caller.personId)
     try {
       return await this.create({ ...value, groups: [], fileRetentionDays: null }, caller)
@@ -189,7 +190,7 @@ export class ChannelsService implements Part {
     if (this.isEdge)
       throw new HoldfastError(
         'conflict',
-        'The link to the core is down. A conversation of 3 or more people can be started when the link is restored.',
+        msg`The link to the core is down. A conversation of 3 or more people can be started when the link is restored.`,
       )
     const id = await proposer.propose('channel.directGroup', callerActor(caller), {
       id: newId('c'),
@@ -275,7 +276,10 @@ export class ChannelsService implements Part {
       return person?.status === 'suspended' ? [person.name] : []
     })
     if (away.length === 0) return ids
-    throw new HoldfastError('conflict', `Suspended people cannot be added to a channel: ${away.join(', ')}.`)
+    throw new HoldfastError(
+      'conflict',
+      msg`Suspended people cannot be added to a channel: ${away.join(', ')}.`,
+    )
   }
 
   private membersPayload({ id, members, groups }: ChannelMembers, caller: Caller) {
@@ -317,14 +321,14 @@ export class ChannelsService implements Part {
 
   private find(id: string): ChannelRecord {
     const channel = this.directory.channels.get(id)
-    if (channel === undefined) throw new HoldfastError('not-found', 'There is no such channel.')
+    if (channel === undefined) throw new HoldfastError('not-found', msg`There is no such channel.`)
     return channel
   }
 
   private person(caller: Caller): PersonRecord {
     const person = this.directory.people.get(caller.personId)
     if (person === undefined)
-      throw new HoldfastError('session-ended', 'This session has ended; sign in again.')
+      throw new HoldfastError('session-ended', msg`This session has ended; sign in again.`)
     return person
   }
 }

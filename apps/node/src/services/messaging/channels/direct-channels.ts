@@ -2,6 +2,7 @@
 
 import { refusalOf } from '@holdfast/api/contract/access'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Proposer } from '../../../log/proposer.ts'
 import { demandDirectMember } from '../../../state/apply/channels.ts'
 import type { Actor } from '../../../state/commands.ts'
@@ -70,6 +71,6 @@ export function demandProvisional(directory: Directory, personId: string, peerId
   if ([...directory.channelsByNo.keys()].filter(isProvisional).length >= maxProvisional)
     throw new HoldfastError(
       'too-many',
-      `A site can start at most ${maxProvisional} direct conversations during an outage.`,
+      msg`A site can start at most ${maxProvisional} direct conversations during an outage.`,
     )
 }

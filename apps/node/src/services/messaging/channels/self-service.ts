@@ -2,6 +2,7 @@
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
+import { msg } from '@holdfast/api/contract/node-text'
 import { allowed } from '@holdfast/api/contract/policy'
 import type { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { isManager } from '../../../state/conversation.ts'
@@ -13,7 +14,7 @@ export const mayCreate = (directory: Directory, { role }: Caller): boolean =>
 
 export function demandCreator(directory: Directory, caller: Caller): void {
   if (!mayCreate(directory, caller))
-    throw new HoldfastError('forbidden', 'Only staff can create channels in this facility.')
+    throw new HoldfastError('forbidden', msg`Only staff can create channels in this facility.`)
   if (allowed('channels.create', caller.role)) return
   const created = [...directory.channels.values()].filter(
     ({ kind, createdBy }) => kind !== 'direct' && createdBy === caller.personId,
@@ -21,7 +22,7 @@ export function demandCreator(directory: Directory, caller: Caller): void {
   if (created.length >= limits.memberChannels)
     throw new HoldfastError(
       'too-many',
-      `A member can create at most ${limits.memberChannels} channels. Ask an operator to create this one.`,
+      msg`A member can create at most ${limits.memberChannels} channels. Ask an operator to create this one.`,
     )
 }
 

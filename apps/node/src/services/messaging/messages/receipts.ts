@@ -7,6 +7,7 @@ import type {
   ReceiptState,
   ReceiptsQuery,
 } from '@holdfast/api/contract/messages'
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { Clock } from '../../../platform/clock.ts'
@@ -59,7 +60,7 @@ export class Receipts {
       }
     }
     const sent = this.#sent(channel, readerNo, seq)
-    if (sent === undefined) throw new HoldfastError('not-found', 'There is no such message.')
+    if (sent === undefined) throw new HoldfastError('not-found', msg`There is no such message.`)
     const found = this.#recipients(channel).filter(
       (each) => isAddressed(each, sent) && (state === undefined || stateOf(each, seq) === state),
     )

@@ -137,7 +137,10 @@ function defineOperations(options: NodeConfigOptions, intake: Inputs | null) {
             ...port,
             ...intake.activity.of(inputKinds[key].protocol),
             configuredPort: Number(row?.configured ?? 0),
-            ...withTexts({ error: port.error, lockReason: row ? textOf(row, 'lockReason') : null }),
+            ...withTexts({
+              error: textOf(port, 'error'),
+              lockReason: row ? textOf(row, 'lockReason') : null,
+            }),
           }
         }),
     }

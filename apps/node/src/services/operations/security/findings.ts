@@ -227,7 +227,7 @@ function forwardingVerdict(forwarding: FacilitySecurity['auditForwarding']): Ver
     )
   if (forwarding.isPaused) return warning(msg`Audit forwarding is paused during the restore drill.`)
   if (forwarding.failure !== null)
-    return warning(msg`Audit forwarding is failing.`, forwarding.failure.message)
+    return warning(msg`Audit forwarding is failing.`, forwarding.failure.text ?? forwarding.failure.message)
   return forwarding.deliveredAt === null
     ? unknown(
         msg`No audit event has reached the log server yet.`,

@@ -7,7 +7,7 @@ import {
   type NodeSecurity,
   securityLimits,
 } from '@holdfast/api/contract/security'
-import { limitText, withTexts } from '@holdfast/api/contract/text-fields'
+import { withTexts } from '@holdfast/api/contract/text-fields'
 import type { Config } from '../../../config/config.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
 import type { Parts } from '../../../data/part.ts'
@@ -16,6 +16,7 @@ import { networkCards } from '../../../machine/network/cards.ts'
 import { savedSettings, savedTimeServers } from '../../../machine/network/saved-network.ts'
 import type { AppliancePaths } from '../../../machine/paths.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { asNodeText, truncated } from '../../../platform/texts.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { validity } from '../../../trust/certificates.ts'
 import { type Served, servedCertificate } from './site-certificate.ts'
@@ -65,7 +66,9 @@ export function nodeNetwork(options: NodeNetworkOptions, coreUrls: readonly stri
   return {
     certificateExpiresAt: validity(folder.trust.node.certificate).until,
     siteCertificate: servedCertificate(options.siteCertificate, options.clock.now()),
-    ...withTexts({ certificateFileError: fileError && limitText(fileError, securityLimits.errorChars) }),
+    ...withTexts({
+      certificateFileError: fileError && truncated(asNodeText(fileError), securityLimits.errorChars),
+    }),
     ports: [
       ...httpsPorts(options.httpsPort(), managedPort),
       ...tcp('peer', isMember && config.peerPort),

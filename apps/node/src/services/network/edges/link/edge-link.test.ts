@@ -62,6 +62,7 @@ function startHome(failure?: HoldfastError, isGateway = false) {
     commands: unknown[],
     writtenAt: number | null = 5,
     writer: Writer | null = null,
+    acceptsTexts = false,
   ): Promise<Answer[]> {
     const [socket, settings] = [new CourierSocket(), () => lineSettings.parse({})]
     const follower = new Replicator({
@@ -72,6 +73,7 @@ function startHome(failure?: HoldfastError, isGateway = false) {
     const line = new EdgeLink({
       ...{ socket, wire: socket, settings, clock, follower, log, logger, certify: () => Promise.reject() },
       ...{ streams: new LinkStreams({ wake: () => {} }), usage: new LinkUsage(clock, settings) },
+      acceptsTexts,
       speakers: forwardedWritesFor(home, edge, { remote: '', has: () => true, isGateway }),
     })
     async function* said(): AsyncGenerator<EdgeFrame> {
@@ -90,6 +92,15 @@ function startHome(failure?: HoldfastError, isGateway = false) {
   const setAside = () => db.prepare('SELECT clientId, at FROM set_aside').all() as { at: number }[]
   return { machine, budgets, bring, setAside }
 }
+
+test('only an edge node that accepts texts gets a fifth element in a refusal', async () => {
+  const { bring } = startHome()
+  const refusal = [1, 'not-found', 'Cannot reply to entry 99: it does not exist in this channel.', null]
+  expect(await bring([allowed('old', 99)])).toEqual([refusal])
+  expect(await bring([allowed('new', 99)], 5, null, true)).toEqual([
+    [...refusal, { id: 'Cannot reply to entry {0}: it does not exist in this channel.', values: [99] }],
+  ])
+})
 
 test('regression: what an edge node has set aside for a person is bounded; the rest stays there, and holds up nothing', async () => {
   const { machine, budgets, bring, setAside } = startHome()

@@ -1,0 +1,25 @@
+import { toHoldfastError } from '@holdfast/api/client/api'
+import { msg } from '@holdfast/api/contract/node-text'
+import { TRPCClientError } from '@trpc/client'
+import { afterAll, expect, test, vi } from 'vitest'
+
+vi.stubGlobal('holdfastCatalogue', { language: 'de', messages: {}, texts: {} })
+vi.stubGlobal('holdfastParts', { node: { '{0} is not suspended.': ['', ['0'], ' ist nicht gesperrt.'] } })
+afterAll(() => vi.unstubAllGlobals())
+const { failureOf } = await import('../errors.ts')
+
+const message = 'Stellv. Schichtleiter is not suspended.'
+const response = (fields: object) =>
+  TRPCClientError.from({ error: { code: -32_009, message, data: { holdfast: 'conflict', ...fields } } })
+
+test('an error is rendered from its ID, whatever its values contain', () => {
+  const error = response({ text: msg`${'Stellv. Schichtleiter'} is not suspended.` })
+  for (const each of [error, toHoldfastError(error, '')])
+    expect(failureOf(each).text).toBe('Stellv. Schichtleiter ist nicht gesperrt.')
+})
+
+test('the error of an older node keeps its English, after a general text', () => {
+  expect(failureOf(response({})).text).toBe(
+    `The request conflicts with the current state. \u2068(${message})\u2069`,
+  )
+})
