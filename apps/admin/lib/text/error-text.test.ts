@@ -1,11 +1,9 @@
 import { toHoldfastError } from '@holdfast/api/client/api'
 import { msg } from '@holdfast/api/contract/node-text'
 import { TRPCClientError } from '@trpc/client'
-import { afterAll, expect, test, vi } from 'vitest'
+import { expect, test, vi } from 'vitest'
 
 vi.stubGlobal('holdfastCatalogue', { language: 'de', messages: {}, texts: {} })
-vi.stubGlobal('holdfastParts', { node: { '{0} is not suspended.': ['', ['0'], ' ist nicht gesperrt.'] } })
-afterAll(() => vi.unstubAllGlobals())
 const { failureOf } = await import('../errors.ts')
 
 const message = 'Stellv. Schichtleiter is not suspended.'
@@ -13,6 +11,7 @@ const response = (fields: object) =>
   TRPCClientError.from({ error: { code: -32_009, message, data: { holdfast: 'conflict', ...fields } } })
 
 test('an error is rendered from its ID, whatever its values contain', () => {
+  vi.stubGlobal('holdfastParts', { node: { '{0} is not suspended.': [['0'], ' ist nicht gesperrt.'] } })
   const error = response({ text: msg`${'Stellv. Schichtleiter'} is not suspended.` })
   for (const each of [error, toHoldfastError(error, '')])
     expect(failureOf(each).text).toBe('Stellv. Schichtleiter ist nicht gesperrt.')

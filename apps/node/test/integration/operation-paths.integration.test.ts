@@ -210,10 +210,13 @@ test('a refusal keeps its ID and values on every path', async () => {
     text: { id: 'The setting {0} is locked. {1}', values: ['dataDir', reason] },
   })
 
-  const headers = { 'upload-length': String(2 ** 33), 'upload-metadata': `filename ${btoa('big.bin')}` }
+  const headers = { 'upload-length': String(2 ** 34 + 1), 'upload-metadata': `filename ${btoa('big.bin')}` }
   const answer = await ask(core, ann, '/files/uploads', { method: 'POST', headers })
   const text = JSON.parse(decodeURIComponent(String(answer?.headers['holdfast-error-text'])))
-  expect([text.id, `${inEnglish(text)}\n`]).toEqual(['The file exceeds the limit of {0} MB.', answer?.body])
+  expect([text.id, `${inEnglish(text)}\n`]).toEqual([
+    'The file exceeds the limit of {0} MB.',
+    String(answer?.body),
+  ])
 })
 
 test('queued at a site', async () => {

@@ -1,6 +1,7 @@
 /** The shared address: 1 IPv4 address that moves to a cluster member that can write. */
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
+import type { HasTexts } from './text-fields.ts'
 
 export const sharedAddressSchema = z.object({ address: z.ipv4(), prefix: z.int().min(8).max(30) })
 export type SharedAddress = z.infer<typeof sharedAddressSchema>
@@ -39,7 +40,7 @@ export const sharedAddressInput = z.object({
 })
 export type SharedAddressInput = z.infer<typeof sharedAddressInput>
 
-export interface SharedAddressNode {
+export interface SharedAddressNode extends HasTexts {
   nodeId: string
   name: string
   /** `standby`: it can take over. `read-only`: it takes over only if no node can write. `unavailable`: see `problem`. */
@@ -56,7 +57,7 @@ export const handoverTestSchema = z.object({
 })
 export type HandoverTest = z.infer<typeof handoverTestSchema>
 
-export interface SharedAddressView {
+export interface SharedAddressView extends HasTexts {
   /** With its prefix length; null: none is set. */
   address: string | null
   url: string | null

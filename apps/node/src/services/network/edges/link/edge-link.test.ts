@@ -1,6 +1,7 @@
 import { shares } from '@holdfast/api/contract/budgets'
 import { lineSettings } from '@holdfast/api/contract/edges'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import { expect, onTestFinished, test } from 'vitest'
 import { LinkStreams } from '../../../../edge/link/link-streams.ts'
 import { LinkUsage } from '../../../../edge/link/link-usage.ts'
@@ -94,11 +95,11 @@ function startHome(failure?: HoldfastError, isGateway = false) {
 }
 
 test('only an edge node that accepts texts gets a fifth element in a refusal', async () => {
-  const { bring } = startHome()
-  const refusal = [1, 'not-found', 'Cannot reply to entry 99: it does not exist in this channel.', null]
-  expect(await bring([allowed('old', 99)])).toEqual([refusal])
-  expect(await bring([allowed('new', 99)], 5, null, true)).toEqual([
-    [...refusal, { id: 'Cannot reply to entry {0}: it does not exist in this channel.', values: [99] }],
+  const { bring } = startHome(new HoldfastError('conflict', msg`Message ${99} was deleted.`))
+  const refusal = [1, 'conflict', 'Message 99 was deleted.', null]
+  expect(await bring([allowed('old')], null)).toEqual([refusal])
+  expect(await bring([allowed('new')], null, null, true)).toEqual([
+    [...refusal, { id: 'Message {0} was deleted.', values: [99] }],
   ])
 })
 
