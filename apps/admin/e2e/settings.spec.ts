@@ -56,7 +56,7 @@ test('the facility’s rules are checked, saved, and never overwrite a newer ver
   })
   expect(version).not.toBeNull()
   await page.getByRole('button', { name: 'Save' }).click()
-  await expect(page.getByRole('main').getByRole('alert')).toContainText('Someone else has changed this')
+  await expect(page.getByRole('main').getByRole('alert')).toContainText('Someone else changed the settings')
   // Regression: the reason stood out of sight, and what had been typed was thrown away.
   const load = page.getByRole('button', { name: 'Load their changes' })
   await expect(load).toBeInViewport({ ratio: 1 })

@@ -99,6 +99,7 @@ test('an operator’s escalation step is announced, and carries only alarms that
   const steps = [{ people: [operator.id, outsider.id, ben.id] }]
   await operator.api.alarmPolicy.set.mutate({ channel, steps })
   expect(await notices()).toEqual([
+    'Joined by the role Operator; reads from here on.',
     expect.stringMatching(new RegExp(`outside this channel: ${outsider.name}\\.`, 'i')),
   ])
   await raise('Later')

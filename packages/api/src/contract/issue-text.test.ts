@@ -36,7 +36,7 @@ test('a schema’s own message counts', () => {
 })
 
 test('no procedure and no frame answers in the words of schemas', async () => {
-  const files = readdirSync(import.meta.dirname).filter((file) => !file.endsWith('.test.ts'))
+  const files = readdirSync(import.meta.dirname).filter((file) => /(?<!\.test)\.ts$/.test(file))
   const contract: Record<string, unknown>[] = await Promise.all(
     files.map((file) => import(join(import.meta.dirname, file))),
   )
