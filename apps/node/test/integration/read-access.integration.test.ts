@@ -96,10 +96,12 @@ test('an operator’s escalation step is announced, and carries only alarms that
 
   await raise('Earlier')
   await operator.api.channels.addMembers.mutate({ id: channel, members: [operator.id] })
+  await operator.api.channels.setMemberRole.mutate({ id: channel, person: operator.id, role: 'manager' })
   const steps = [{ people: [operator.id, outsider.id, ben.id] }]
   await operator.api.alarmPolicy.set.mutate({ channel, steps })
   expect(await notices()).toEqual([
     'Joined by the role Operator; reads from here on.',
+    'By the role Operator: became a manager of this channel.',
     expect.stringMatching(new RegExp(`outside this channel: ${outsider.name}\\.`, 'i')),
   ])
   await raise('Later')
@@ -119,7 +121,7 @@ test('an operator’s escalation step is announced, and carries only alarms that
   const { entries } = await (await core.connect(anna)).history(channel)
   expect(
     entries
-      .filter(({ kind }) => kind === 'notice')
+      .filter(({ kind, body }) => kind === 'notice' && body.includes('escalate'))
       .map(({ body }) => /: (.*?)\./.exec(body)?.[1]?.toLowerCase()),
   ).toEqual(['erased person', `${operator.name}, erased person`, ben.name])
 })

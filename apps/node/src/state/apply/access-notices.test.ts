@@ -58,6 +58,18 @@ test('every way in which staff enter or open a private channel by role posts a n
   ])
 })
 
+test("an erasure removes a person's name from the notices", () => {
+  using machine = facility()
+  add(machine, fred)
+  appoint(machine, fred)
+  machine.control('person.eraseAndKeepName', { id: fred })
+  expect(notices(machine)).toEqual([
+    'By the role Operator: added Erased person. Who is new reads from here on.',
+    'By the role Operator: made Erased person a manager of this channel.',
+  ])
+  expect(machine.db.prepare("SELECT key FROM message WHERE instr(data, 'fred')").all()).toEqual([])
+})
+
 test('an appointed manager, and staff in an open channel, cause no notice', () => {
   using machine = facility()
   add(machine, eva, owner)

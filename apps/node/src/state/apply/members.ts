@@ -169,7 +169,6 @@ export function parseAddedNotice({ clientId, body }: { clientId: string; body: s
     /^(By the role [^:]+: (?:joined, and )?added )(.+?)((?: and \d+ more)?\. Who is new reads from here on\..*)$/s.exec(
       body,
     ) ??
-    /^(By the role [^:]+: made )(.+)( a manager of this channel\.)$/s.exec(body) ??
     escalationNoticePattern.exec(body) ??
     []
   if (before === undefined || !/^added(-\d+){2,}$/.test(clientId)) return null
