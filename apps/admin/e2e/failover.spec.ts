@@ -216,12 +216,27 @@ test('a chat continues at another node, returns, and warns when no node is left'
     await expect(message(page, 'Power is back')).toBeVisible(slow)
   })
 
-  await test.step('a sign-out at another node ends the session', async () => {
+  await test.step('a sign-out at another node ends the session, and a second one at that node', async () => {
+    const opening = context.waitForEvent('page')
+    await chooseAccountItem(page, 'My account')
+    const tab = await opening
+    await tab.getByLabel('Login name').fill(ana.name)
+    await tab.getByLabel('Password', { exact: true }).fill(ana.password)
+    await tab.keyboard.press('Enter')
+    await expect(tab.getByRole('heading', { name: 'My account', level: 1 })).toBeVisible(slow)
+    const { origin } = new URL(tab.url())
+    const sessionId = await page.evaluate(() => localStorage.getItem('holdfast-alarm-session'))
+    expect(await tab.evaluate(() => localStorage.getItem('holdfast-linked-sessions'))).toBe(
+      `["${sessionId}"]`,
+    )
+    await tab.close()
+
     await chooseAccountItem(page, 'Sign out')
     await expect(page).toHaveURL(new RegExp(`^https://${clusterAddress}:\\d+/login`), slow)
     // The cookie is for all ports of localhost.
     const me = await context.request.get(`${second.url}/trpc/auth.me`)
     expect(await me.text()).toContain('session-ended')
+    expect((await context.request.get(`${origin}/trpc/auth.me`)).status()).toBe(401)
   })
 
   await test.step('after the sign-out, the pages of a silent node link to the others', async () => {

@@ -143,8 +143,12 @@ test('the chat opens offline, sends its outbox once and in order, and follows th
     await expect(page).toHaveURL(/\/login/)
     await expect(page.getByRole('heading', { name: 'Sign in' })).toBeVisible()
     expect(await stored(page)).toBe('[]')
+    await page.goto('about:blank')
     await node.start()
-    await expect.poll(async () => (await context.request.get(`${node.url}/trpc/auth.me`)).status()).toBe(401)
+    const status = async (path: string) => (await context.request.get(node.url + path)).status()
+    expect([await status('/trpc/auth.me'), await status('/trpc/devices.mine')]).toEqual([200, 401])
+    await page.goto(`${node.url}/login`)
+    await expect.poll(() => status('/trpc/auth.me')).toBe(401)
   })
 })
 
@@ -274,6 +278,15 @@ test('the stored copy follows deletions, membership, policy, expiry and revocati
     await expect(page.getByText('This browser’s storage is full or unavailable')).toBeVisible()
     await page.reload()
     await expect.poll(() => stored(page)).toContain('Sent with a full store')
+  })
+
+  await test.step('a role that does not chat', async () => {
+    await asOwner(node, (call) => call('people.setRole', { id: ana.id, role: 'auditor' }))
+    await expect.poll(() => stored(page)).toBe('[]')
+    await asOwner(node, (call) => call('people.setRole', { id: ana.id, role: 'member' }))
+    await signIn(context, node, ana)
+    await openChannel(page, node, pumps)
+    await expect.poll(() => stored(page)).toContain('Pump 3 is down.')
   })
 
   await test.step('another person’s sign-in, and revocation', async () => {

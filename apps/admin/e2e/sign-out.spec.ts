@@ -4,8 +4,8 @@ import { randomBytes } from 'node:crypto'
 import { mkdir, mkdtempDisposable, readdir, readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
-import type { Page } from '@playwright/test'
-import { addPerson, asOwner } from './calls.ts'
+import { type Page, request } from '@playwright/test'
+import { addPerson, asOwner, mutate } from './calls.ts'
 import { expect, test } from './fixtures.ts'
 import { stored } from './message-store.ts'
 import { startNode, type TestNode } from './node.ts'
@@ -76,9 +76,18 @@ test('a sign-out leaves no content in the browser profile, and no session at any
       ) as Markers
       const ana = await addPerson(node)
       const ward = await addChannel(node, { members: [ana.id] })
+      const other = await addChannel(node, { members: [ana.id] })
       const box = (page: Page) => page.getByRole('textbox', { name: `Message ${ward.name}` })
       const profile = join(home.path, `profile-${browserStorage}`)
       const context = await contexts.launch({ profile, trustedHome: home.path, serviceWorkers: 'allow' })
+      await context.routeWebSocket('**/client/v1', (socket) => {
+        const server = socket.connectToServer()
+        socket.onMessage((frame) => frame.includes(markers.unsent) || server.send(frame))
+      })
+      const sendInVain = async (tab: Page) => {
+        await box(tab).fill(markers.unsent)
+        await box(tab).press('Enter')
+      }
       const signInAt = async (at: TestNode) => {
         const tab = await context.newPage()
         await tab.goto(`${at.url}/login?next=${encodeURIComponent(`/messages?id=${ward.id}`)}`)
@@ -110,6 +119,18 @@ test('a sign-out leaves no content in the browser profile, and no session at any
         { channel: ward.id },
       )
       const fileUrl = `${node.url}/files/${files[0].id}`
+      await test.step('a photo that is shown again is not downloaded again', async () => {
+        const downloads: string[] = []
+        page.on(
+          'request',
+          (sent) => sent.url().startsWith(`${node.url}/files/`) && downloads.push(sent.url()),
+        )
+        await page.getByRole('button', { name: other.name }).click()
+        await expect(photo).toHaveCount(0)
+        await page.getByRole('button', { name: ward.name }).first().click()
+        await expect(photo).toBeVisible()
+        expect(downloads).toEqual([])
+      })
       const photoTab = await context.newPage()
       await photoTab.goto(fileUrl)
       await photoTab.goto(`${node.url}/trust`)
@@ -123,17 +144,13 @@ test('a sign-out leaves no content in the browser profile, and no session at any
 
       const otherTab = await signInAt(otherAddress)
       await expect(message(otherTab, markers.message)).toBeVisible()
+      await sendInVain(otherTab)
       await box(otherTab).fill(markers.otherAddressDraft)
-      if (browserStorage) await expect.poll(() => stored(otherTab)).toContain(markers.message)
+      if (browserStorage)
+        await expect.poll(() => stored(otherTab)).toMatch(new RegExp(`${markers.message}.*${markers.unsent}`))
 
-      const openTab = await context.newPage()
-      await openTab.routeWebSocket('**/client/v1', (socket) => {
-        const server = socket.connectToServer()
-        socket.onMessage((frame) => frame.includes(markers.unsent) || server.send(frame))
-      })
-      await openChannel(openTab, node, ward)
-      await box(openTab).fill(markers.unsent)
-      await box(openTab).press('Enter')
+      const openTab = await newTab()
+      await sendInVain(openTab)
       await box(page).fill(markers.draft)
       await closedTab.close()
       await otherTab.close()
@@ -143,12 +160,27 @@ test('a sign-out leaves no content in the browser profile, and no session at any
         await expect.poll(async () => (await search(profile, markers)).join()).toContain('message in')
       else expect.soft(await search(profile, markers)).toEqual([])
 
+      // The same user in another browser on this computer.
+      await using elsewhere = await request.newContext({
+        ignoreHTTPSErrors: true,
+        userAgent: await page.evaluate(() => navigator.userAgent),
+      })
+      await mutate(elsewhere, otherAddress, 'auth.login', {
+        name: ana.name,
+        password: ana.password,
+        cookie: true,
+      })
+
       await chooseAccountItem(page, 'Sign out')
       const question = page.getByRole('dialog', { name: /Sign out and delete unsent messages/ })
       const signInPage = page.getByRole('heading', { name: 'Sign in' })
-      await expect(question.or(signInPage)).toBeVisible()
-      expect.soft(await question.isVisible(), 'the question about the other tab’s message').toBe(true)
-      if (await question.isVisible()) await question.getByRole('button', { name: 'Sign out' }).click()
+      await expect(question).toContainText('1 message has not been sent.')
+      await question.getByRole('button', { name: 'Sign out' }).click()
+      if (browserStorage) {
+        await page.waitForURL(({ origin }) => origin === otherAddress.url)
+        await expect(question).toContainText('1 message has not been sent.')
+        await question.getByRole('button', { name: 'Sign out' }).click()
+      }
       await expect(signInPage).toBeVisible()
       await expect(page).toHaveURL(`${node.url}/login`)
       await expect(openTab.getByRole('heading', { name: 'Sign in' })).toBeVisible()
@@ -157,6 +189,7 @@ test('a sign-out leaves no content in the browser profile, and no session at any
       expect
         .soft((await photoTab.goto(`${otherAddress.url}/trpc/auth.me`))?.status(), 'the other address')
         .toBe(401)
+      expect((await elsewhere.get(`${otherAddress.url}/trpc/auth.me`)).status()).toBe(200)
       await context.close()
       expect.soft(await search(profile, markers)).toEqual([])
     })

@@ -138,7 +138,7 @@ test('what is being written outlives another page, a reload and the session, and
   await page.getByRole('button', { name: /^Account menu for/ }).click()
   await page.getByRole('menuitem', { name: 'Sign out' }).click()
   await expect(page).toHaveURL(/\/login/)
-  expect(await page.evaluate(() => sessionStorage.getItem('holdfast-unsent'))).toBeNull()
+  expect(await page.evaluate(() => Object.keys(sessionStorage))).toEqual([])
 })
 
 test('a channel is opened by typing a part of its name and Enter', async ({ page, context, node }) => {

@@ -3,6 +3,7 @@
 import { t } from '@lingui/core/macro'
 import { usePathname } from 'next/navigation'
 import { useSyncExternalStore } from 'react'
+import { linkSession } from '../../lib/auth/linked-sessions.ts'
 import { otherNodes, pageAt, subscribeOtherNodes } from '../../lib/connection/other-nodes.ts'
 
 const none: ReturnType<typeof otherNodes> = []
@@ -30,7 +31,11 @@ export function OtherNodesLinks({ reason }: { reason: keyof typeof texts }) {
       {nodes.map((node, i) => (
         <span key={node.url}>
           {i > 0 && ', '}
-          <a target="_blank" rel="noopener" href={pageAt(node, { pathname, search: window.location.search })}>
+          <a
+            target="_blank"
+            rel="noopener"
+            href={linkSession(pageAt(node, { pathname, search: window.location.search }))}
+          >
             {node.name}
           </a>
         </span>

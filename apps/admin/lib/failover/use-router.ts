@@ -1,5 +1,6 @@
 import { useRouter as useNextRouter } from 'next/navigation'
 import { useMemo } from 'react'
+import { linkSession } from '../auth/linked-sessions.ts'
 import { paths } from '../paths.ts'
 import { failoverNode } from './current-node.ts'
 
@@ -13,7 +14,7 @@ export function divertNavigation(path: string): boolean {
   const { pathname } = new URL(path, window.location.href)
   if (node === null || pathname === window.location.pathname) return false
   if (pathname === paths.messages() && navigator.serviceWorker?.controller) window.location.assign(path)
-  else window.open(node + path, '_blank', 'noopener')
+  else window.open(linkSession(node + path), '_blank', 'noopener')
   return true
 }
 

@@ -16,6 +16,7 @@ const keptPrefixes = [
   // The sign-in page offers the other nodes, and finishes a sign-out.
   'holdfast-nodes',
   'holdfast-signed-out',
+  'holdfast-linked-sessions',
   // A sign-in or a set-up that is under way.
   'holdfast.sso',
   'holdfast-setup-draft',

@@ -53,6 +53,20 @@ test('after a sign-out nothing is written again, not even by a connection that e
   expect([reloaded.read('draft'), reloaded.read('other')]).toEqual([null, 'Next sign-in'])
 })
 
+test('a store whose key cannot be read for now is not overwritten', async () => {
+  ;(await openTabStore('ana')).write('unsent', 'Pump 3 is down.')
+  await saved()
+  vi.spyOn(keys, 'get').mockImplementationOnce(() => {
+    throw new Error('locked')
+  })
+  const locked = await reload('ana')
+  const encrypt = vi.spyOn(crypto.subtle, 'encrypt')
+  locked.write('unsent', '')
+  await new Promise((resolve) => setImmediate(resolve))
+  expect(encrypt).not.toHaveBeenCalled()
+  expect((await reload('ana')).read('unsent')).toBe('Pump 3 is down.')
+})
+
 test('the plain text of version 0.4.0 is read, and replaced at the first write', async () => {
   items['holdfast-unsent'] = 'Half a sentence'
   const store = await openTabStore('ana')

@@ -39,6 +39,8 @@ class TabStore implements Items {
   #items = new Map<string, string>()
   #key: Promise<CryptoKey> | null = null
   #revision = 0
+  /** The database did not open. The ciphertext may hold unsent messages, so it is left for the next page load. */
+  #isUnread = false
 
   constructor(person: string) {
     this.person = person
@@ -75,10 +77,13 @@ class TabStore implements Items {
     this.#key.catch(() => {})
     const sealed = tabItems.read(sealedKey)
     if (sealed === null) return
+    const key = await this.#key.catch(() => null)
+    this.#isUnread = key === null
+    if (key === null) return
     try {
       const bytes = Uint8Array.from(atob(sealed), (character) => character.charCodeAt(0))
       const algorithm = this.#algorithm(bytes.slice(0, ivBytes))
-      const plain = await crypto.subtle.decrypt(algorithm, await this.#key, bytes.slice(ivBytes))
+      const plain = await crypto.subtle.decrypt(algorithm, key, bytes.slice(ivBytes))
       this.#items = new Map([...JSON.parse(new TextDecoder().decode(plain)), ...this.#items])
     } catch {
       // The store is another user's, or a sign-out has deleted its key.
@@ -89,7 +94,7 @@ class TabStore implements Items {
     const revision = ++this.#revision
     // A connection that ends with a sign-out still reports its pending messages.
     const isWanted = () => current === this && revision === this.#revision
-    if (!isWanted()) return
+    if (this.#isUnread || !isWanted()) return
     this.#key ??= loadKey()
     const key = await this.#key
     if (!isWanted()) return

@@ -46,9 +46,10 @@ export function followWipes(): () => void {
     ownerWhenHidden = storageOwner()
   }
   const onShow = ({ persisted }: PageTransitionEvent) => {
-    if (!persisted || ownerWhenHidden === null || ownerWhenHidden === storageOwner()) return
+    // A page that was left without an owner may be in the middle of a sign-out.
+    if (!persisted || (ownerWhenHidden !== null && ownerWhenHidden === storageOwner())) return
     document.body.style.display = 'none'
-    wipeTab()
+    if (ownerWhenHidden !== null) wipeTab()
     window.location.reload()
   }
   window.addEventListener('storage', onStorage, { signal })

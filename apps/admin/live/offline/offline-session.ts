@@ -2,6 +2,7 @@
 import type { Caller } from '@holdfast/api/contract/calls'
 import { matchQuery, type QueryCacheNotifyEvent } from '@tanstack/react-query'
 import { queryClient, trpc } from '../../lib/api.ts'
+import { rememberLinkedSession } from '../../lib/auth/linked-sessions.ts'
 import { onSessionEnd, reportSessionEnd } from '../../lib/auth/session-end.ts'
 import { reachability } from '../../lib/connection/reachability.ts'
 import { failureOf, signedOutCodes } from '../../lib/errors.ts'
@@ -97,6 +98,7 @@ function checkExpiry(): void {
 
 /** Returns the function that stops it. */
 export function followSession(): () => void {
+  rememberLinkedSession()
   expireIfDue()
   void finishSignOut()
   void restoreSession()

@@ -20,11 +20,11 @@ test('a responding origin is visited, and at a silent one only this computer’s
     session('down, before an update', { origin: down, userAgent: 'Chrome/155.1' }),
     session('down, other computer', { origin: down, remote: '10.0.0.8' }),
     session('down, other browser', { origin: down, userAgent: 'Firefox/140.0' }),
+    session('down, linked', { origin: down, remote: 'fd00::7' }),
   ]
-  expect(await planVisits(sessions, own, async (origins) => origins.filter((each) => each !== down))).toEqual(
-    {
-      visits: [{ origin: up, sessions: ['up', 'up, phone'] }],
-      ended: ['down, before an update'],
-    },
-  )
+  const visitable = async (origins: string[]) => origins.filter((each) => each !== down)
+  expect(await planVisits(sessions, { origin: own, linked: ['down, linked'], visitable })).toEqual({
+    visits: [{ origin: up, sessions: ['up', 'up, phone'] }],
+    ended: ['down, before an update', 'down, linked'],
+  })
 })

@@ -22,14 +22,18 @@ const probeTimeoutMs = 3_000
 /** An update of the browser changes only the digits of its user agent. */
 const computerOf = ({ remote, userAgent }: Session) => `${remote} ${userAgent.replace(/\d+/g, '')}`
 
-/**
- * @param visitable selects the origins that the tab can visit
- * @returns `ended`: the sessions at the remaining origins that were opened from the same IP address and kind of browser
- */
+interface Page {
+  origin: string
+  /** Sessions that are known to be this browser's. */
+  linked: readonly string[]
+  /** Selects the origins that the tab can visit. */
+  visitable: (origins: string[]) => Promise<string[]>
+}
+
+/** @returns `ended`: the sessions at the remaining origins that are linked, or have the same IP address and kind of browser */
 export async function planVisits(
   sessions: readonly Session[],
-  ownOrigin: string,
-  visitable: (origins: string[]) => Promise<string[]>,
+  { origin: ownOrigin, linked, visitable }: Page,
 ): Promise<{ visits: Visit[]; ended: string[] }> {
   const own = sessions.find(({ current }) => current)
   const others = sessions.flatMap(({ origin, ...session }) =>
@@ -43,7 +47,8 @@ export async function planVisits(
       sessions: others.filter((each) => each.origin === origin).map(({ id }) => id),
     })),
     ended: others
-      .filter((each) => !visited.includes(each.origin) && computerOf(each) === computerOf(own))
+      .filter((each) => !visited.includes(each.origin))
+      .filter((each) => linked.includes(each.id) || computerOf(each) === computerOf(own))
       .map(({ id }) => id),
   }
 }

@@ -8,6 +8,7 @@
  * 4. It loads another page, which frees the content in memory.
  */
 import { api, queryClient, trpc } from '../../lib/api.ts'
+import { linkedSessions } from '../../lib/auth/linked-sessions.ts'
 import { reportSessionEnd, signedOutReason } from '../../lib/auth/session-end.ts'
 import { reachability } from '../../lib/connection/reachability.ts'
 import { failureOf, signedOutCodes } from '../../lib/errors.ts'
@@ -31,24 +32,27 @@ const nextOrigin = (): string => (reachability().reachable && failoverNode()) ||
 
 type Visitable = (origins: string[]) => Promise<string[]>
 
-/** Ends the marked session, and this computer's sessions at the origins that the page cannot visit. */
-async function endSessions(visitable: Visitable, createdBefore = Number.POSITIVE_INFINITY): Promise<Visit[]> {
-  let visits: Visit[] = []
-  try {
-    const sessions = await api.auth.sessions.query(undefined, withTimeout())
-    if (sessions.find(({ current }) => current)?.id === signedOutSession()) {
-      const earlier = sessions.filter(({ current, createdAt }) => current || createdAt < createdBefore)
-      const plan = await planVisits(earlier, window.location.origin, visitable)
-      visits = plan.visits
-      await Promise.allSettled(plan.ended.map((id) => api.auth.endSession.mutate({ id }, withTimeout())))
-      await api.auth.logout.mutate(undefined, withTimeout())
-    }
-  } catch (error) {
-    if (!signedOutCodes.has(failureOf(error).code)) return visits
-  }
-  setSignedOutSession(null)
+/** Ends this computer's sessions at the origins that the page cannot visit. @returns the visits for the rest */
+async function endOtherSessions(
+  visitable: Visitable,
+  createdBefore = Number.POSITIVE_INFINITY,
+): Promise<Visit[]> {
+  // An edge node cannot list them during an outage, but it can end the page's own.
+  const all = await api.auth.sessions.query(undefined, withTimeout()).catch(() => [])
+  const sessions = all.filter(({ current, createdAt }) => current || createdAt < createdBefore)
+  const { origin } = window.location
+  const { visits, ended } = await planVisits(sessions, { origin, linked: linkedSessions(), visitable })
+  await Promise.allSettled(ended.map((id) => api.auth.endSession.mutate({ id }, withTimeout())))
   return visits
 }
+
+/** The marker stays until the node has confirmed the end. */
+function unmarkIfEnded(error: unknown): void {
+  if (signedOutCodes.has(failureOf(error).code)) setSignedOutSession(null)
+}
+
+const endOwnSession = (): Promise<void> =>
+  api.auth.logout.mutate(undefined, withTimeout()).then(() => setSignedOutSession(null), unmarkIfEnded)
 
 let isFinishing = false
 
@@ -56,11 +60,14 @@ let isFinishing = false
 export async function finishSignOut(): Promise<void> {
   if (isFinishing || signedOutSession() === null) return
   isFinishing = true
-  await withLock(
-    async () => signedOutSession() === null || endSessions(async () => [], signedOutAt()),
-  ).finally(() => {
-    isFinishing = false
-  })
+  await withLock(async () => {
+    if (signedOutSession() === null) return
+    const { sessionId } = await api.auth.me.query(undefined, withTimeout())
+    if (sessionId !== signedOutSession()) return setSignedOutSession(null)
+    await endOtherSessions(async () => [], signedOutAt())
+    await endOwnSession()
+  }).catch(unmarkIfEnded)
+  isFinishing = false
 }
 
 function signOutOfOrigin(sessionId: string, visitable: Visitable): Promise<Visit[]> {
@@ -72,7 +79,9 @@ function signOutOfOrigin(sessionId: string, visitable: Visitable): Promise<Visit
     setSignedOutSession(sessionId)
     reportSessionEnd(signedOutReason)
     await wiped
-    return await endSessions(visitable)
+    const visits = await endOtherSessions(visitable)
+    await endOwnSession()
+    return visits
   })
 }
 

@@ -56,12 +56,8 @@ export function SignOutPage() {
   const isStarted = useRef(false)
   const isConfirmed = useRef(false)
   useEffect(() => {
-    const start = () => void continueSignOut().then(setQuestion)
-    if (!isStarted.current) start()
+    if (!isStarted.current) void continueSignOut().then(setQuestion)
     isStarted.current = true
-    const onShow = ({ persisted }: PageTransitionEvent) => persisted && start()
-    window.addEventListener('pageshow', onShow)
-    return () => window.removeEventListener('pageshow', onShow)
   }, [])
   return (
     <main className="hf-entry">
