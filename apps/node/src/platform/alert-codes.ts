@@ -338,8 +338,9 @@ export const alertCodes = [
   {
     codes: ['program-unassigned:NAME'],
     cause:
-      'A device or outgoing webhook is in a channel that is not [assigned](../operating/integrations.md#assigned-channels) to it. An alert if it has no assigned channel.',
-    action: 'Add it again as an owner or security officer, or remove it.',
+      'A device, outgoing webhook or program with a heartbeat is in a channel that is not [assigned](../operating/integrations.md#assigned-channels) to it. An alert if a source has no channel left.',
+    action:
+      'Add it to a channel as an owner or security officer, remove it from the others, or revoke its tokens.',
   },
   {
     codes: ['quorum'],

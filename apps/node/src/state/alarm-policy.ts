@@ -1,8 +1,9 @@
+import type { TargetProblem } from '@holdfast/api/contract/alarm-policy'
 import { alarmSettingsRefusal } from '@holdfast/api/contract/permissions/alarms'
 import { unknownChannel } from '@holdfast/api/contract/permissions/channels'
 import { managesChannel } from '@holdfast/api/contract/permissions/facts'
 import { demand, errorOf } from '@holdfast/api/contract/permissions/refusal'
-import { factsOf, mayRead } from './conversation.ts'
+import { factsOf, isMember, may, mayRead } from './conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from './directory.ts'
 import type { Setting } from './settings/table.ts'
 
@@ -10,19 +11,50 @@ export type StoredStep = Setting<'alarms.policy.'>['steps'][number]
 
 export type TargetAuthor = NonNullable<Setting<'alarms.policy.'>['authors']>[string]
 
+export type Pause = Extract<TargetProblem, 'author-left' | 'author-cannot-post'>
+
 /**
- * The first sequence whose alarms a target may receive; Infinity: none. A manager's targets outlast the manager, like the members
- * that a manager added. Targets that were added by virtue of a role last only while their author may read the channel.
+ * A step acts with its author's permissions, so they are checked whenever it is used. Escalation must also survive staff changes,
+ * so a manager's target outlasts the manager unless it would then exceed those permissions.
+ * @param targetId a person or a channel
+ * @returns the reason why the target is paused, or null
  */
-export function firstEscalated(
-  directory: Directory,
-  channelId: string,
-  author: TargetAuthor | undefined,
-): number {
-  if (author?.byRole === undefined) return author?.from ?? 0
-  const personNo = directory.people.get(author.byRole)?.no ?? 0
-  return mayRead(directory.channels.get(channelId), personNo) ? author.from : Infinity
+export function pauseOf(directory: Directory, channelId: string, targetId: string): Pause | null {
+  const { channels, people, settings } = directory
+  const author = settings.get(`alarms.policy.${channelId}`).authors?.[targetId]
+  const [source, target] = [channels.get(channelId), channels.get(targetId)]
+  if (author?.byRole !== undefined && !mayRead(source, people.get(author.byRole)?.no ?? 0))
+    return 'author-left'
+  if (source === undefined || targetId === channelId) return null
+  const authorId = author?.by ?? author?.byRole
+  const authorNo = people.get(authorId ?? '')?.no ?? 0
+  const isRecipient = targetId === authorId || mayRead(target, authorNo)
+  if (isRecipient && source.kind !== 'open' && !isMember(source, authorNo)) return 'author-left'
+  // Anybody may join an open channel and post there. An edge node does not post in a channel that it lacks.
+  if (target === undefined || target.kind === 'open') return null
+  if (authorId !== undefined) return isPoster(directory, target, authorNo) ? null : 'author-cannot-post'
+  // Before 0.5.0, a manager was not recorded. Pausing all those targets would silence existing sites at their update.
+  if (target.kind !== 'announcement') return null
+  for (const [no, { role }] of source.members)
+    if (role === 'manager' && isPoster(directory, target, no)) return null
+  return 'author-cannot-post'
 }
+
+/** An archived target is reported as such, so archiving does not count here. */
+function isPoster({ peopleByNo }: Directory, channel: ChannelRecord, personNo: number): boolean {
+  const person = peopleByNo.get(personNo)
+  return (
+    person !== undefined &&
+    mayRead(channel, personNo) &&
+    may('send', { ...channel, archivedAt: null }, person)
+  )
+}
+
+/** The first sequence whose alarms a target may receive; Infinity: none. */
+export const firstEscalated = (directory: Directory, channelId: string, targetId: string): number =>
+  pauseOf(directory, channelId, targetId) === null
+    ? (directory.settings.get(`alarms.policy.${channelId}`).authors?.[targetId]?.from ?? 0)
+    : Infinity
 
 /** The account for the program "Holdfast alarms", in case it does not exist yet. */
 export function newAlarmSender(directory: Directory, id: string): { id: string; name: string } {

@@ -36,6 +36,8 @@ export class Applying {
   auditHash: Buffer = Buffer.alloc(32)
   /** Entries that were ever stored. */
   entryCount = 0
+  /** Set during a control command. It is told of each change before the directory has it. */
+  observer: { beforeChange(kind: RecordKind, id: string, members?: readonly string[]): void } | null = null
   /** Channels written to whose head only memory knows yet, each with the effect that gathers its newest entries. */
   private readonly open = new Map<number, { channel: ChannelRecord; effect: EntriesEffect }>()
 
@@ -60,6 +62,7 @@ export class Applying {
   changed(kind: RecordKind, id: string, members?: readonly string[]): void {
     // The record is read from its row, which must not be older than memory.
     this.storeHeads()
+    this.observer?.beforeChange(kind, id, members)
     this.directory.refresh(kind, id, members)
     this.effects.push({ e: 'changed', kind, id, ...(members && { members }) })
   }
@@ -92,6 +95,22 @@ export class Applying {
       )
     }
     this.open.clear()
+  }
+
+  /** @returns a function that resets memory to this point, after the database was rolled back to it */
+  savepoint(): () => void {
+    this.storeHeads()
+    const { auditSeq, auditHash, at, entryCount, directory } = this
+    const effects = this.effects.length
+    return () => {
+      this.open.clear()
+      for (const effect of this.effects.splice(effects)) {
+        if (effect.e === 'changed') directory.refresh(effect.kind, effect.id)
+        const written = effect.e === 'entries' && directory.channelsByNo.get(effect.channelNo)
+        if (written) directory.refresh('channel', written.id)
+      }
+      Object.assign(this, { auditSeq, auditHash, at, entryCount })
+    }
   }
 
   /** Takes up the state as it is stored. */
@@ -149,6 +168,8 @@ export interface Handling<P> {
   by: 'person' | 'node' | 'stranger'
   /** It is proposed only if every core node supports this feature. Absent if every version that may run in a cluster does. */
   feature?: Feature
+  /** It revokes the tokens that a thief may have, so it must succeed even if that disconnects a source. */
+  revokesExposedTokens?: true
 }
 
 /** The control commands of one noun, by their names. */

@@ -1,7 +1,8 @@
 /** The programs in whose name the nodes post alerts and escalations. */
+
 import { type DutyNoticeKind, dutyNoticeKind } from '@holdfast/api/contract/duty-notices'
-import { msg } from '@holdfast/api/contract/node-text'
-import { refuse } from './applying.ts'
+import { errorOf } from '@holdfast/api/contract/permissions/refusal'
+import { alertRuleInUse } from '@holdfast/api/contract/permissions/sources'
 import type { Directory, PersonRecord } from './directory.ts'
 import { coreSupports } from './feature-gates.ts'
 
@@ -22,23 +23,27 @@ export const dutyNoticeOf = (
 export const alertSenderName = 'holdfast-alerts'
 
 /** Also works at an edge node, which has no alert configuration and goes by the program's name. */
-export function isBuiltInSender(directory: Directory, personId: string): boolean {
-  if (isBuiltIn(directory, personId)) return true
-  const person = directory.people.get(personId)
-  return (
-    !directory.settings.get('alerts.config').senderId &&
-    person?.name === alertSenderName &&
-    person.can !== null
-  )
+export function alertSenderId({ settings, peopleByName }: Directory): string | undefined {
+  const named = peopleByName.get(alertSenderName)
+  return settings.get('alerts.config').senderId ?? (named?.can ? named.id : undefined)
 }
 
-/** A rule whose program has lost its channel could not report that. */
+export const isAlertSender = (directory: Directory, personId: string): boolean =>
+  personId === alertSenderId(directory)
+
+export const isBuiltInSender = (directory: Directory, personId: string): boolean =>
+  isBuiltIn(directory, personId) || isAlertSender(directory, personId)
+
+/** The channels that notification rules post in. */
+export const alertChannelIds = ({ settings }: Directory): string[] => [
+  ...new Set(
+    settings
+      .get('alerts.config')
+      .rules.flatMap(({ target }) => (target.kind === 'channel' ? target.channel : [])),
+  ),
+]
+
 export function keepAlertSender(directory: Directory, channelId: string, personId: string): void {
-  const { senderId, rules } = directory.settings.get('alerts.config')
-  if (personId !== senderId || !coreSupports(directory, 'builtInPrograms')) return
-  if (rules.some(({ target }) => target.kind === 'channel' && target.channel === channelId))
-    refuse(
-      'conflict',
-      msg`The built-in program "Holdfast alerts" posts in this channel. Remove its rule under Alerts > Notifications first.`,
-    )
+  const isInUse = isAlertSender(directory, personId) && alertChannelIds(directory).includes(channelId)
+  if (isInUse && coreSupports(directory, 'builtInPrograms')) throw errorOf(alertRuleInUse)
 }

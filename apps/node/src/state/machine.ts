@@ -7,6 +7,7 @@ import { latestTime } from './agreed-time.ts'
 import { applyMarks } from './apply/messages.ts'
 import { applyOperation } from './apply/operations.ts'
 import { applySeen } from './apply/presence.ts'
+import { SourceGuard } from './apply/source-guard.ts'
 import { Applying } from './applying.ts'
 import { beginBranch, beginRun, setWhole } from './branches.ts'
 import { noteChanges } from './changes.ts'
@@ -251,31 +252,26 @@ export class StateMachine {
         refused: ['internal', `This node does not know the command ${name}; it runs an older version.`],
       }
     const { applying } = this
-    const before = {
-      effects: applying.effects.length,
-      auditSeq: applying.auditSeq,
-      auditHash: applying.auditHash,
-      at: applying.at,
-    }
-    applying.storeHeads()
+    const resetMemory = applying.savepoint()
+    const guard = new SourceGuard(applying)
+    applying.observer = guard
     this.db.exec('SAVEPOINT control')
     try {
       admitProposer(this.directory, name, actor)
       const value = handler.apply(applying, payload, actor)
+      guard.settle(actor, handler)
       this.db.exec('RELEASE control')
       return { value: value ?? null }
     } catch (error) {
       if (isOfThisNode(error)) throw error
       this.db.exec('ROLLBACK TO control')
       this.db.exec('RELEASE control')
-      const undone = applying.effects.splice(before.effects)
-      for (const effect of undone) if (effect.e === 'changed') this.directory.refresh(effect.kind, effect.id)
-      applying.auditSeq = before.auditSeq
-      applying.auditHash = before.auditHash
-      applying.at = before.at
+      resetMemory()
       if (error instanceof HoldfastError) return refusalOf(error)
       const why = error instanceof Error ? error.message : String(error)
       return { refused: ['internal', `The command ${name} is malformed: ${why}`] }
+    } finally {
+      applying.observer = null
     }
   }
 

@@ -1,6 +1,6 @@
 /**
- * A device's alarms and an outgoing webhook's messages name no channel, so the node routes them. Anybody can start a conversation
- * with a program, and managers can add it to their channels. Membership is therefore not enough: the channel must be assigned.
+ * A device's alarms, heartbeat alarms and an outgoing webhook's messages name no channel, so the node routes them. Anybody can start a
+ * conversation with a program, and managers can add it to their channels. Membership is therefore not enough: the channel must be assigned.
  */
 import type { ChannelRecord, Directory, PersonRecord } from './directory.ts'
 
@@ -9,16 +9,39 @@ type Lookup = Pick<Directory, 'settings' | 'channelsOf'>
 export const isRouted = ({ can, pushTo }: Pick<PersonRecord, 'can' | 'pushTo'>): boolean =>
   can !== null && (can.includes('device') || pushTo !== null)
 
-/** Until all core nodes are updated, there is no list, and every named channel counts. */
+const hasHeartbeat = ({ settings }: Lookup, { id }: PersonRecord): boolean =>
+  settings.get(`heartbeat.${id}`) !== null
+
+/** Whether the program's settings show that it raises or forwards alarms. */
+export function isConfiguredSource(directory: Lookup, program: PersonRecord): boolean {
+  const { rules, presets } = directory.settings.get(`alarms.source.${program.id}`)
+  return (
+    isRouted(program) ||
+    hasHeartbeat(directory, program) ||
+    directory.settings.get(`alarms.rule.${program.id}`) !== null ||
+    presets.length > 0 ||
+    rules.some((rule) => rule.do === 'ring')
+  )
+}
+
+/** Built-in programs have no list, and those of an earlier release may have none yet. Every named channel then counts. */
 export function isAssigned({ settings }: Lookup, program: PersonRecord, channel: ChannelRecord): boolean {
   if (channel.kind === 'direct') return false
   return settings.get(`program.channels.${program.id}`)?.includes(channel.id) ?? true
 }
 
-/** The channels that receive a device's alarms, or that an outgoing webhook forwards. */
+/** The channels that receive a device's alarms and a program's heartbeat alarms, or that an outgoing webhook forwards. */
 export const assignedChannels = (directory: Lookup, program: PersonRecord): ChannelRecord[] =>
   [...directory.channelsOf(program.no)].filter((channel) => isAssigned(directory, program, channel))
 
+/** The channels in which a program's alarms can appear. A request names its channel, and needs only membership. */
+export const postingChannels = (directory: Lookup, program: PersonRecord): ChannelRecord[] =>
+  isRouted(program)
+    ? assignedChannels(directory, program)
+    : [...directory.channelsOf(program.no)].filter(({ kind }) => kind !== 'direct')
+
 /** The program is a member of this named channel, but the node routes nothing for it there. */
 export const isUnassigned = (directory: Lookup, program: PersonRecord, channel: ChannelRecord): boolean =>
-  isRouted(program) && channel.kind !== 'direct' && !isAssigned(directory, program, channel)
+  (isRouted(program) || hasHeartbeat(directory, program)) &&
+  channel.kind !== 'direct' &&
+  !isAssigned(directory, program, channel)

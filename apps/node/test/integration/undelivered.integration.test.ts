@@ -70,6 +70,8 @@ test("staff resend a program's alarm once, within their access, and it escalates
   await expect(api.messages.undeliveredOfPrograms.query({ program: 'ann' })).rejects.toThrow('no program')
   expect(await outside.api.messages.undeliveredOfPrograms.query({})).toMatchObject([{ id: 'hot', body: '' }])
   expect(await inside.api.messages.undeliveredOfPrograms.query({})).toMatchObject([{ body: 'Pump 3 is hot' }])
+  await outside.api.channels.addMembers.mutate({ id: channel, members: [outside.id] })
+  expect(await outside.api.messages.undeliveredOfPrograms.query({})).toMatchObject([{ id: 'hot', body: '' }])
   for (const post of [true, false])
     expect((await outside.api.messages.settleForProgram.mutate({ ...resend, post })).refused).toHaveLength(1)
   await api.channels.removeMembers.mutate({ id: channel, members: ['pump'] })

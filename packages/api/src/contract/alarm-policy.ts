@@ -100,8 +100,8 @@ export type AlarmPolicySet = z.infer<typeof alarmPolicySet>
 
 /**
  * Why an escalation would not reach a target. `no-access`: the person's role cannot read messages. `sender-removed`: the program
- * that posts escalations may no longer post in the channel. `author-left`: the administrator who added the target may no longer
- * read the alarm's channel.
+ * that posts escalations may no longer post in the channel. `author-left`: the target's author may no longer read the alarm's channel,
+ * and either added it by role or receives its copies. `author-cannot-post`: the author may no longer post in the target channel.
  */
 export type TargetProblem =
   | 'suspended'
@@ -110,6 +110,7 @@ export type TargetProblem =
   | 'archived'
   | 'sender-removed'
   | 'author-left'
+  | 'author-cannot-post'
 
 export interface EscalationTarget {
   kind: 'person' | 'channel' | 'role'
@@ -117,7 +118,7 @@ export interface EscalationTarget {
   /** The login, the channel's name or the role's handle; null: an erased person, or a channel that the caller is not in. */
   name: string | null
   displayName: string | null
-  /** Always null for a channel that the caller is not in. */
+  /** For a channel that the caller is not in, only the problems of its author. */
   problem: TargetProblem | null
   /** The edge nodes that replicate the alarm's channel but cannot reach this target during an outage; absent if there are none. */
   unreachableFrom?: string[]

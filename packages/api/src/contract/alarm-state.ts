@@ -3,6 +3,7 @@
 import type { FileView } from './files.ts'
 import type { Priority } from './names.ts'
 import type { NodeText } from './node-text.ts'
+import type { SourceKind } from './permissions/sources.ts'
 import type { UnreachableReason } from './reach.ts'
 
 export interface AckRequest {
@@ -89,6 +90,8 @@ export interface AlarmActor {
 
 /** An alarm as one user sees it. */
 export interface AlarmView extends AlarmRef {
+  /** The node itself observes this fault: a missing heartbeat (`equipment`) or an alert. Deleting the message then needs the right to disconnect that source. */
+  source?: SourceKind | undefined
   /** 0: the message is queued at this site. */
   seq: number
   /** Null in a direct conversation. */

@@ -13,6 +13,7 @@ import {
   retentionDaysSchema,
 } from './names.ts'
 import type { UserChannel } from './permissions/facts.ts'
+import type { SourceFacts } from './permissions/sources.ts'
 
 export const channelsQuery = z
   .object({
@@ -106,7 +107,8 @@ export interface ChannelFacts extends UserChannel {
   floor: number
 }
 
-export interface ChannelView extends ChannelFacts {
+/** Only `channels.listAll` and a channel's details have `source`, which concerns archiving. */
+export interface ChannelView extends ChannelFacts, SourceFacts {
   /** What to show: the name, or for a direct channel the people's names. */
   title: string
   lastAt: number | null
@@ -121,14 +123,14 @@ export interface ChannelView extends ChannelFacts {
   createdAt: number
 }
 
-export interface ChannelMember {
+export interface ChannelMember extends SourceFacts {
   id: string
   name: string
   displayName: string
   role: MemberRole
   /** Name of the group that brings the person in; null: added by name. */
   via: string | null
-  /** A device or outgoing webhook that does not use this channel, until an owner or security officer adds it. */
+  /** A device, an outgoing webhook or a heartbeat that does not use this channel, until an owner or security officer adds it. */
   isUnassigned?: true
   isProgram?: true
   isSuspended?: true
@@ -140,7 +142,7 @@ export interface ChannelMember {
 
 export interface ChannelDetail extends ChannelView {
   members: ChannelMember[]
-  groups: { id: string; name: string }[]
+  groups: ({ id: string; name: string } & SourceFacts)[]
   /** Set when the caller may archive and unarchive it. */
   mayArchive?: true
 }

@@ -118,6 +118,8 @@ export const features = {
   sessionAlerts: '0.5.0',
   /** A browser's session records the origin at which it was opened. */
   sessionOrigins: '0.5.0',
+  /** Disconnecting a source needs the right to assign it, every program has assigned channels, and escalation targets record their author. */
+  sourceGuard: '0.5.0',
 } as const
 
 export type Feature = keyof typeof features

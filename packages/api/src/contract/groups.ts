@@ -1,8 +1,10 @@
 /** Groups: inputs, views, and the service behind the procedures. */
+
 import * as z from 'zod'
 import { type Caller, type ListQuery, type Page, references } from './calls.ts'
 import { limits } from './limits.ts'
 import { idSchema, lineSchema, nameSchema } from './names.ts'
+import type { SourceFacts } from './permissions/sources.ts'
 
 export const groupCreate = z.object({
   name: nameSchema,
@@ -26,14 +28,14 @@ export const membersInput = z.object({
 })
 export type MembersInput = z.infer<typeof membersInput>
 
-export interface GroupView {
+export interface GroupView extends SourceFacts {
   id: string
   name: string
   description: string
   createdAt: number
   /** In a list for staff: the changes of its members that the caller may not make. Deleting the group counts as `remove`. */
   refusedChanges?: ('add' | 'remove')[]
-  members: { id: string; name: string; displayName: string }[]
+  members: ({ id: string; name: string; displayName: string } & SourceFacts)[]
 }
 
 export interface GroupsApi {

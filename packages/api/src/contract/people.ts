@@ -1,4 +1,5 @@
 /** People: inputs, views, and the service behind the procedures. */
+
 import * as z from 'zod'
 import type { SessionView } from './auth.ts'
 import { type Caller, listQuery, type Page } from './calls.ts'
@@ -14,6 +15,7 @@ import {
   passwordSchema,
   roleSchema,
 } from './names.ts'
+import type { SourceFacts } from './permissions/sources.ts'
 import type { Role } from './policy.ts'
 
 export const namesQuery = z.object({ ids: z.array(idSchema).max(limits.listRows).optional() }).optional()
@@ -86,7 +88,7 @@ export interface CsvImport {
   skipped: { line: number; why: string }[]
 }
 
-export interface PersonView {
+export interface PersonView extends SourceFacts {
   id: string
   name: string
   displayName: string

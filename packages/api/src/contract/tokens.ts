@@ -1,4 +1,5 @@
 /** Tokens, by which programs come in: inputs, views, and the service behind the procedures. */
+
 import * as z from 'zod'
 import type { AckRequest } from './alarm-state.ts'
 import { type Caller, reference } from './calls.ts'
@@ -7,6 +8,7 @@ import { limits } from './limits.ts'
 import { displayNameSchema, idSchema, nameSchema, type Priority, prioritySchema } from './names.ts'
 import { networkSchema } from './networks.ts'
 import { ackRequestSchema } from './operations.ts'
+import type { SourceFacts } from './permissions/sources.ts'
 import { type Ability, abilities } from './policy.ts'
 import { type SnmpUserView, snmpUser } from './snmp-users.ts'
 
@@ -134,7 +136,7 @@ export interface TokenView {
 }
 
 /** An account that comes in with tokens alone. */
-export interface ProgramView {
+export interface ProgramView extends SourceFacts {
   id: string
   name: string
   displayName: string

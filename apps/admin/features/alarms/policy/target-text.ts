@@ -11,7 +11,8 @@ export const problemTexts: Record<TargetProblem, string> = {
   suspended: t`Unreachable: the account is suspended.`,
   erased: t`Unreachable: the account was erased.`,
   'no-access': t`Unreachable: this person’s role cannot read messages.`,
-  'author-left': t`Paused: the administrator who added it can no longer read this channel. Save the step again to restore it.`,
+  'author-left': t`Paused: the person who added it can no longer read this channel. Save the step again to restore it.`,
+  'author-cannot-post': t`Paused: the person who added it may no longer post there. A manager who may post there can save the step again to restore it.`,
   archived: t`Unreachable: the channel is archived.`,
   'sender-removed': t`Unreachable: “Holdfast alarms” may no longer post there. Save the step again to restore it.`,
 }

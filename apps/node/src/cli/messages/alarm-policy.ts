@@ -114,7 +114,8 @@ const problemTexts: Record<TargetProblem, string> = {
   erased: 'erased',
   'no-access': 'the role cannot read messages',
   archived: 'archived',
-  'author-left': 'added by an administrator who can no longer read this channel; set the steps again',
+  'author-left': 'added by someone who can no longer read this channel; set the steps again',
+  'author-cannot-post': 'added by someone who may no longer post there; set the steps again',
   'sender-removed': 'Holdfast alarms may not post there; set the steps again',
 }
 

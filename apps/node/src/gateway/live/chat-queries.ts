@@ -1,9 +1,11 @@
 /** The dependencies of the queries that every open chat holds. Thousands of clients subscribe, so topics name records, not kinds. */
+
 import { proofMs } from '@holdfast/api/contract/access'
 import { knownNames } from '../../state/ca-change.ts'
 import { sessionLife, sessionWarningAt } from '../../state/session-life.ts'
 import type { Call, Declarations } from './declaration.ts'
 import type { Topic } from './topics.ts'
+import { sourceTopics } from './topics.ts'
 
 /** A role's warnings look ahead by hours, and so begin without a handover. */
 const dutyWarningsMs = 5 * 60_000
@@ -37,7 +39,7 @@ function membershipOf(call: Call, reference: string): Topic[] {
     'group',
     'setting:defaultChannels',
     'setting:policy',
-    'setting:program.channels.',
+    ...sourceTopics,
     // These decide whether a manager may archive the channel.
     ...(membership?.role === 'manager' ? (['alarm', 'setting'] as const) : []),
   ]

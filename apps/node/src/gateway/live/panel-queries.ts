@@ -1,9 +1,11 @@
 /** The dependencies of the chat's panels, dialogs and pages. Any member may open them, so topics name records where they can. */
+
 import { allowed } from '@holdfast/api/contract/policy'
 import { mayRead } from '../../state/conversation.ts'
 import { channelId, dutyChanges, entriesOf, handovers } from './chat-queries.ts'
 import type { Call, Declarations } from './declaration.ts'
 import type { Topic } from './topics.ts'
+import { sourceTopics } from './topics.ts'
 
 /** For a list that every message or connection changes. */
 export const busyListMs = 1_000
@@ -81,7 +83,9 @@ export const panelQueries = {
     on: ({ caller }) => [
       'group',
       'person',
-      ...(allowed('groups.addMembers', caller.role) ? (['channel', 'setting:policy'] as const) : []),
+      ...(allowed('groups.addMembers', caller.role)
+        ? (['channel', 'setting:policy', ...sourceTopics] as const)
+        : []),
     ],
   },
   'presence.list': { on: () => ['presence', 'person', 'device'], delayMs: busyListMs, isLocal: true },

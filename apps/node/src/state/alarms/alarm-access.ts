@@ -12,13 +12,16 @@ import {
 } from '@holdfast/api/contract/permissions/alarms'
 import { suspended } from '@holdfast/api/contract/permissions/messages'
 import { demand, errorOf, type Refusal } from '@holdfast/api/contract/permissions/refusal'
+import { dismissalRefusal, type SourceFacts } from '@holdfast/api/contract/permissions/sources'
 import { allowed } from '@holdfast/api/contract/policy'
+import { isAlertSender } from '../built-in-programs.ts'
 import { admit, factsOf, type Participant } from '../conversation.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from '../operations/codec.ts'
 import { type Alarm, type AlarmSource, type Audience, isAnswerable, senderIdOf } from './alarm.ts'
 import type { AlarmRows } from './alarm-rows.ts'
+import { stateOf } from './alarm-states.ts'
 
 /** Every recipient may perform some of these, so they also apply to an alarm that precedes the user's history. */
 const responses: ReadonlySet<OperationName> = new Set([
@@ -118,6 +121,25 @@ export const canManageAlarm = (alarm: Pick<Alarm, 'senderNo'>, { channel, person
 export const isHeartbeatAlarm = ({ settings }: Directory, alarm: Alarm): boolean =>
   alarm.alarmKey === heartbeatAlarmKey && settings.get(`heartbeat.${senderIdOf(alarm)}`) !== null
 
+/** Marks an alarm whose fault the node itself observes, until that fault is over. */
+export function observedSource(directory: Directory, alarm: Alarm): SourceFacts {
+  const isAlert = isAlertSender(directory, senderIdOf(alarm))
+  if (!isAlert && !isHeartbeatAlarm(directory, alarm)) return {}
+  if (alarm.clearedAt !== null || stateOf(alarm) === 'ended' || !coreSupports(directory, 'sourceGuard'))
+    return {}
+  return { source: isAlert ? 'alerts' : 'equipment' }
+}
+
+/** Deleting a message cancels its alarm. @throws HoldfastError if that would stop a source that the user does not control */
+export function admitAlarmDeletion(
+  directory: Directory,
+  alarm: Alarm | undefined,
+  person: PersonRecord,
+): void {
+  if (alarm !== undefined && alarm.senderNo !== person.no)
+    demand(dismissalRefusal(person, observedSource(directory, alarm)))
+}
+
 /** The reason why the user may not perform an operation on the alarm, or null. */
 export const operationRefusal = (
   operation: AlarmOperation,
@@ -132,6 +154,7 @@ export const operationRefusal = (
     isEscalation: alarm.escalates !== null,
     isHelpRequest: alarm.escalatedHelp !== null,
     isHeartbeat: isHeartbeatAlarm(directory, alarm),
+    ...observedSource(directory, alarm),
   })
 
 export const notAnAlarm = (seq: number): HoldfastError =>

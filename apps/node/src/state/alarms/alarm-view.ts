@@ -6,10 +6,10 @@ import { priorities } from '@holdfast/api/contract/names'
 import type { NodeText } from '@holdfast/api/contract/node-text'
 import { firstReadable, mayRead } from '../conversation.ts'
 import type { Directory } from '../directory.ts'
-import { mayShelve } from '../duty/silences.ts'
+import { mayShelve, sourceSilenceRefusal } from '../duty/silences.ts'
 import { coreSupports } from '../feature-gates.ts'
-import { type Alarm, faultKeyOf, isReopened, queuedPositions, revisionOf } from './alarm.ts'
-import { canManageAlarm, operationRefusal } from './alarm-access.ts'
+import { type Alarm, faultKeyOf, isReopened, queuedPositions, revisionOf, senderIdOf } from './alarm.ts'
+import { canManageAlarm, observedSource, operationRefusal } from './alarm-access.ts'
 import { isWaiting, needsClearing, stateOf } from './alarm-states.ts'
 
 /** The fields of a view that are the same for every user. */
@@ -53,6 +53,7 @@ export function sharedAlarmView(
     ...{ seq, at, ack, step, grouped },
     ...facts,
     state: stateOf(alarm),
+    ...observedSource(directory, alarm),
     ...(alarm.escalates !== null && {
       escalates: { id: alarm.escalates, isHelp: alarm.escalatedHelp !== null },
     }),
@@ -100,6 +101,7 @@ export function shelvingFields(
   const person = directory.peopleByNo.get(personNo)
   const isFromSource = directory.peopleByNo.get(alarm.senderNo)?.kind !== 'person' && alarm.escalates === null
   if (!isFromSource || alarm.ack.rollCall || alarm.fault?.summary || !channel || !person) return {}
+  if (sourceSilenceRefusal(directory, person, senderIdOf(alarm)) !== null) return {}
   return mayShelve(directory, { channel, person }) ? { shelveKey: faultKeyOf(alarm) } : {}
 }
 

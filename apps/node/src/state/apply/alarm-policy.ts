@@ -1,7 +1,7 @@
 /** Saves a channel's escalation steps and alarm templates, and prepares every target, so that a site can escalate during an outage. */
 
 import type { AlarmPolicySet, AlarmTemplate, EscalationStep } from '@holdfast/api/contract/alarm-policy'
-import { demandPolicyManager, type StoredStep, type TargetAuthor } from '../alarm-policy.ts'
+import { demandPolicyManager, pauseOf, type StoredStep, type TargetAuthor } from '../alarm-policy.ts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import { admit, may } from '../conversation.ts'
@@ -13,7 +13,7 @@ import type { Setting } from '../settings/table.ts'
 import { storeSetting } from '../store-setting.ts'
 import { actsByRole } from './access-notices.ts'
 import { openPair } from './channels.ts'
-import { announceRecipients } from './escalation-notices.ts'
+import { announceRecipients, announceTarget } from './escalation-notices.ts'
 import { insertPerson, personOf } from './people.ts'
 
 interface PolicyPayload
@@ -115,12 +115,21 @@ function authorize(
   const own: TargetAuthor = actsByRole({ channel, person: by }) ? { from, byRole: by.id } : { from }
   const authors: Record<string, TargetAuthor> = {}
   const announced = new Set<string>()
+  const hasAuthors = coreSupports(directory, 'sourceGuard')
+  const newChannels = new Set<ChannelRecord>()
   for (const id of steps.flatMap(({ people, channels }) => [...people, ...channels])) {
     const previous = before.authors?.[id]
-    const isLasting = known.has(id) && previous?.byRole === undefined
-    authors[id] = isLasting ? { from: Math.min(from, previous?.from ?? 1) } : own
-    if (previous === undefined || previous.byRole !== authors[id].byRole) announced.add(id)
+    const target = directory.channels.get(id)
+    const mayTakeOver = hasAuthors && (target === undefined || may('send', target, by))
+    const isResumed = mayTakeOver && known.has(id) && pauseOf(directory, channel.id, id) !== null
+    const isLasting = known.has(id) && previous?.byRole === undefined && !isResumed
+    const authorId = mayTakeOver && !(isLasting && previous?.by) ? by.id : previous?.by
+    const access: TargetAuthor = isLasting ? { from: Math.min(from, previous?.from ?? 1) } : own
+    authors[id] = { ...access, ...(authorId !== undefined && { by: authorId }) }
+    if (previous === undefined || previous.byRole !== access.byRole || isResumed) announced.add(id)
+    if (hasAuthors && target && id !== channel.id && (!known.has(id) || isResumed)) newChannels.add(target)
   }
+  for (const target of newChannels) announceTarget(applying, { target, source: channel, by })
   announceRecipients(applying, channel.id, {
     by,
     people: steps.flatMap(({ people }) => people).filter((id) => announced.has(id)),

@@ -12,6 +12,7 @@ import {
 } from '@holdfast/api/contract/permissions/channels'
 import { isAppointedManager, isManager } from '@holdfast/api/contract/permissions/facts'
 import { demand } from '@holdfast/api/contract/permissions/refusal'
+import { stopsPosting } from '@holdfast/api/contract/permissions/sources'
 import { allowed } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { keepAlertSender } from '../built-in-programs.ts'
@@ -27,7 +28,7 @@ import { cancelAlarmsIn } from './alarms.ts'
 import { demandRetentionScope } from './grant-scope.ts'
 import { changeMembers, demandManager, groupsBringing, setSelfAppointed } from './members.ts'
 import { personOf } from './people.ts'
-import { assignChannel } from './program-channels.ts'
+import { assignChannel, listPresentChannels } from './program-channels.ts'
 
 const channelOf = (applying: Applying, id: string): ChannelRecord =>
   applying.directory.channels.get(id) ?? refuse('not-found', msg`There is no such channel.`)
@@ -122,6 +123,7 @@ export function nameFree(applying: Applying, name: string, exceptId?: string): v
 
 const create: Handler<ChannelPayload & { members: string[]; groups: string[] }> = (applying, p, actor) => {
   nameFree(applying, p.name ?? '')
+  listPresentChannels(applying)
   const fileRetentionDays = isKnown(applying, 'fileRetentionDays') ? p.fileRetentionDays : undefined
   insertChannel(applying, { ...p, fileRetentionDays }, actor.id)
   if (actor.id !== 'system') insertMember(applying, p.id, actor.id, 'manager')
@@ -347,8 +349,7 @@ export const setMemberRole: Handler<{ id: string; person: string; role: MemberRo
   const person = personOf(applying, p.person)
   if (!channel.members.has(person.no))
     refuse('not-found', msg`${person.name} is not a member of this channel.`)
-  if (channel.kind === 'announcement' && p.role === 'member')
-    keepAlertSender(applying.directory, p.id, p.person)
+  if (stopsPosting(channel, p.role)) keepAlertSender(applying.directory, p.id, p.person)
   recordAppointment(applying, { channel, person }, p.role, actor)
   // Only a member through a group has no row yet.
   applying.run(

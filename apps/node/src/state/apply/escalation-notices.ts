@@ -2,7 +2,7 @@
 import { joinTexts, msg, type NodeText, personValue } from '@holdfast/api/contract/node-text'
 import type { Applying } from '../applying.ts'
 import { isMember } from '../conversation.ts'
-import type { PersonRecord } from '../directory.ts'
+import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
 import { append, writtenByNode } from './entries.ts'
 
@@ -50,13 +50,29 @@ export function announceRecipients(
     )
 }
 
-/** People who are named in a step keep receiving alarms after they have left the channel. */
+/** Tells a channel that another one may ring it. */
+export function announceTarget(
+  applying: Applying,
+  { target, source, by }: { target: ChannelRecord; source: ChannelRecord; by: PersonRecord },
+): void {
+  append(applying, {
+    channel: target,
+    person: by,
+    clientId: ['target', applying.auditSeq, target.no].join('-'),
+    kind: 'notice',
+    ...writtenByNode(applying, msg`Unanswered alarms of #${source.name ?? ''} now escalate to this channel.`),
+  })
+}
+
+/** People whom someone else named in a step keep receiving alarms after they have left the channel. */
 export function announceFormerMembers(applying: Applying, channelId: string, left: readonly string[]): void {
   const { directory } = applying
   const { senderId, steps, authors } = directory.settings.get(`alarms.policy.${channelId}`)
   const by = directory.people.get(senderId ?? '')
   const people = steps
     .flatMap((step) => step.people)
-    .filter((id) => left.includes(id) && !left.includes(authors?.[id]?.byRole ?? ''))
+    .filter(
+      (id) => left.includes(id) && !left.includes(authors?.[id]?.byRole ?? '') && authors?.[id]?.by !== id,
+    )
   if (by !== undefined) announceRecipients(applying, channelId, { by, people })
 }

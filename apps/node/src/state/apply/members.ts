@@ -16,7 +16,7 @@ import { actsByRole, announceGroups, announceMembers } from './access-notices.ts
 import { closeCompleteAlarms } from './alarms.ts'
 import { announceFormerMembers, escalationNoticePattern } from './escalation-notices.ts'
 import { dropPreferences } from './preferences.ts'
-import { assignChannel, unassignChannel } from './program-channels.ts'
+import { assignChannel, listPresentChannels, unassignChannel } from './program-channels.ts'
 
 /** Names of the channel's groups that contain the person. */
 export const groupsBringing = (applying: Applying, channelId: string, personId: string): string[] =>
@@ -46,6 +46,7 @@ export function changeMembers(
   { channels, ...rest }: Change & { channels: readonly string[] },
   change: () => void,
 ): void {
+  listPresentChannels(applying)
   const before = channels
     .flatMap((id) => applying.directory.channels.get(id) ?? [])
     .map((channel) => ({ ...channel, members: affectedMembers(applying, channel.id, rest) }))

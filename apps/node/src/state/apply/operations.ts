@@ -2,7 +2,8 @@
 
 import { msg } from '@holdfast/api/contract/node-text'
 import { kindNumber, type OperationName, operations, ruleOf } from '@holdfast/api/contract/operations'
-import { admitParticipant } from '../alarms/alarm-access.ts'
+import { admitAlarmDeletion, admitParticipant } from '../alarms/alarm-access.ts'
+import { AlarmRows } from '../alarms/alarm-rows.ts'
 import { type Applying, refuse } from '../applying.ts'
 import type { Participant } from '../conversation.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
@@ -26,7 +27,11 @@ const handlers: Record<OperationName, Handler> = {
       withCurrentText(applying, message, (current) => applyMessage(applying, current, by)),
     ),
   edit: onMessage(editWithThread),
-  delete: onMessage(applyDelete),
+  delete: onMessage((applying, operation, on) => {
+    const alarm = new AlarmRows(applying).ofMessage(on.channel.no, seqOf(on.row.key))
+    admitAlarmDeletion(applying.directory, alarm, on.person)
+    return applyDelete(applying, operation, on)
+  }),
   pin: onMessage(applyPin),
   react: onMessage(applyAnnotation),
   prefer: applyPreference,

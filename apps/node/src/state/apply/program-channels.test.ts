@@ -1,3 +1,4 @@
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { expect, test } from 'vitest'
 import { reviewFindings, unassignedChannels } from '../../services/messaging/tokens/assignment-alerts.ts'
 import { systemActor } from '../commands.ts'
@@ -83,7 +84,9 @@ test('only owners and security officers assign a channel, whichever way the prog
   site.create('grouped', hedy, { groups: [idOf('g', 5)] })
   site.add(lounge, [anna.id])
   expect(site.assigned()).toEqual(['channel1'])
-  expect([...unassignedChannels(site.directory)]).toEqual([
+  expect(
+    [...unassignedChannels(site.directory)].map((each) => ({ ...each, message: inEnglish(each.message) })),
+  ).toEqual([
     {
       level: 'warning',
       code: 'program-unassigned:panel',

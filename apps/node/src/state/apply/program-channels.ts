@@ -1,9 +1,12 @@
-/** Keeps the list of each device's and outgoing webhook's assigned channels; see `../program-channels.ts`. */
-import { maySpeakForServices } from '@holdfast/api/contract/policy'
+/** Keeps the list of each program's assigned channels; see `../program-channels.ts`. */
+import { controlsSource } from '@holdfast/api/contract/permissions/sources'
 import type { Applying } from '../applying.ts'
+import { isBuiltIn } from '../built-in-programs.ts'
 import type { Actor } from '../commands.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
+import { coreSupports } from '../feature-gates.ts'
 import { type History, isChosenForGroup } from '../membership-origins.ts'
+import { assignedChannels, isRouted } from '../program-channels.ts'
 import { storeSetting } from '../store-setting.ts'
 
 interface Addition {
@@ -11,6 +14,23 @@ interface Addition {
   /** The actor named the program. Otherwise it came with a group, into which anybody on the staff may have put it. */
   isNamed: boolean
   wasMember: boolean
+}
+
+/**
+ * Before 0.5.0, only devices and outgoing webhooks had a list. The other programs keep the channels that they are in.
+ * Call it before a membership changes, so that no new one is among them.
+ */
+export function listPresentChannels(applying: Applying): void {
+  const { directory } = applying
+  if (!coreSupports(directory, 'sourceGuard')) return
+  const unlisted = directory
+    .programs()
+    .filter(({ id, status }) => status !== 'erased' && !directory.settings.has(`program.channels.${id}`))
+    .filter((program) => !isRouted(program) && !isBuiltIn(directory, program.id))
+  for (const program of unlisted.sort((a, b) => a.no - b.no)) {
+    const ids = assignedChannels(directory, program).map(({ id }) => id)
+    storeSetting(applying, `program.channels.${program.id}`, ids.sort())
+  }
 }
 
 /** Called for each account that the actor has put into a channel. Only those who manage tokens assign the channel that way. */
@@ -24,8 +44,8 @@ export function assignChannel(
   const { directory } = applying
   const key = `program.channels.${program.id}` as const
   const assigned = directory.settings.get(key)
-  const role = directory.people.get(actor.id)?.role
-  if (assigned === null || assigned.includes(channel.id) || !(role && maySpeakForServices(role))) return
+  const by = directory.people.get(actor.id)
+  if (assigned === null || assigned.includes(channel.id) || !(by && controlsSource(by, 'equipment'))) return
   const history: History = { directory, all: (sql, ...args) => applying.all(sql, ...args) }
   const groups = history.all<{ groupId: string }>(
     'SELECT groupId FROM channel_group WHERE channelId = ?',

@@ -85,7 +85,6 @@ const create: Handler<{
 }> = (applying, p, actor) => {
   demandSpeaker(applying, actor)
   const { id, name, displayName, can, networks, pushTo = null } = p
-  // All that can be refused comes first: the channels may be told of the program in a message.
   const channels = p.channels.map((channel) => groupLike(applying, channel))
   for (const channel of channels) demandManager(applying, channel, { actor, byRole: true })
   const account = { id, name, displayName, role: 'member', kind: 'service' } as const
@@ -94,7 +93,7 @@ const create: Handler<{
   const facts = [can.join(' '), networks.join(' '), pushTo]
   applying.run('UPDATE person SET can = ?, networks = ?, pushTo = ? WHERE id = ?', ...facts, id)
   applying.changed('person', id)
-  if (isRouted({ can, pushTo }) && coreSupports(applying.directory, 'membershipOrigins'))
+  if (coreSupports(applying.directory, isRouted({ can, pushTo }) ? 'membershipOrigins' : 'sourceGuard'))
     storeSetting(applying, `program.channels.${id}`, p.channels)
   if (can.includes('device') && coreSupports(applying.directory, 'alarmStates'))
     storeSetting(applying, `alarms.source.${id}`, { rules: [], presets: [], keysSpanTopics: false })

@@ -14,7 +14,7 @@ import type { Directory, PersonRecord } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from '../operations/codec.ts'
 import { type DutyRole, handleOf } from './roles.ts'
-import { isShelving, mayShelve, type Silence, type SilenceFields } from './silences.ts'
+import { isShelving, mayShelve, type Silence, type SilenceFields, sourceSilenceRefusal } from './silences.ts'
 
 export const isDutyOperation = (name: OperationName): boolean => name === 'takeDuty' || name === 'releaseDuty'
 export const isSilenceOperation = (name: OperationName): boolean =>
@@ -77,6 +77,7 @@ export function admitSilenceOperation(
       'bad-request',
       msg`Escalations cannot be silenced. Silence the source of the original alarm.`,
     )
+  if (source !== null) demand(sourceSilenceRefusal(directory, person, source))
   const others = directory.settings
     .get(`alarms.silences.${channel.id}`)
     .filter((each) => each.until > now && (each.source !== source || each.key !== key))

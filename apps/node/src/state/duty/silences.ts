@@ -1,13 +1,17 @@
 /** The rules of maintenance silences. The state machine runs them on a channel's setting, and a site on its queue. */
+
 import { silenceLimits } from '@holdfast/api/contract/duty-limits'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { priorities } from '@holdfast/api/contract/names'
 import type { OperationFrame } from '@holdfast/api/contract/operations'
+import type { Refusal } from '@holdfast/api/contract/permissions/refusal'
+import { silenceRefusal } from '@holdfast/api/contract/permissions/sources'
 import { managesAlarms } from '../alarm-policy.ts'
 import { type Alarm, type AlarmSource, faultKeyOf, senderIdOf, subkeySeparator } from '../alarms/alarm.ts'
 import { canAnswer } from '../alarms/alarm-access.ts'
 import { digestOf } from '../alarms/alarm-message.ts'
 import { stateOf } from '../alarms/alarm-states.ts'
+import { alertSenderId, isAlertSender } from '../built-in-programs.ts'
 import type { Participant } from '../conversation.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
@@ -46,8 +50,11 @@ export const subjectOf = (alarm: Alarm): Subject => ({
   priority: alarm.priority,
 })
 
-export const matches = ({ source, key, members, isByMember, priority }: Silence, subject: Subject): boolean =>
-  (source === null || source === subject.senderId) &&
+export const matches = (
+  { source, exceptSource, key, members, isByMember, priority }: Silence,
+  subject: Subject,
+): boolean =>
+  (source === null ? exceptSource !== subject.senderId : source === subject.senderId) &&
   (key === null || subject.key === key || subject.key?.startsWith(key + subkeySeparator) === true) &&
   (members === undefined || (subject.members ?? []).every((name) => members.includes(name))) &&
   subject.priority <= (priority ?? Infinity) &&
@@ -59,6 +66,16 @@ export const mayShelve = (directory: Directory, { channel, person }: Participant
   channel.kind !== 'direct' &&
   (managesAlarms(channel, person) ||
     (canAnswer(person) && !directory.settings.get(`alarms.policy.${channel.id}`).forbidsShelving))
+
+/** The reason why a user who may silence equipment may not silence this sender. */
+export const sourceSilenceRefusal = (
+  directory: Directory,
+  person: PersonRecord,
+  senderId: string,
+): Refusal | null =>
+  isAlertSender(directory, senderId) && coreSupports(directory, 'sourceGuard')
+    ? silenceRefusal(person, { source: 'alerts' })
+    : null
 
 export const isShelving = ({ key, forMs }: SilenceFields): boolean =>
   key !== undefined && forMs <= silenceLimits.shelveMs
@@ -84,7 +101,9 @@ export function scopeOf(
     .filter((alarm) => stateOf(alarm) !== 'ended')
   const members = active.flatMap((alarm) => membersOf(alarm.fault?.members))
   const priority = Math.max(...active.map((alarm) => alarm.priority))
+  const alerts = alertSenderId(directory)
   return {
+    ...(!source && alerts && sourceSilenceRefusal(directory, author, alerts) && { exceptSource: alerts }),
     ...(isShelving(fields) && { shelved: true, ...(active.length > 0 && { priority }) }),
     ...(!managesAlarms(channel, author) && { isByMember: true }),
     ...(members.length > 0 && { members: members.sort() }),

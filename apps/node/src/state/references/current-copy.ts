@@ -89,10 +89,10 @@ export class CurrentCopy {
   mayReceive(key: number): boolean {
     const { directory } = this.#applying
     const source = directory.channelsByNo.get(channelNoOf(key))?.id ?? ''
-    const { steps, authors } = directory.settings.get(`alarms.policy.${source}`)
+    const { steps } = directory.settings.get(`alarms.policy.${source}`)
     return steps.some(({ people, channels, targets }) => {
       const named = [...people, ...channels][targets.indexOf(this.#copy.channelId)]
-      return named !== undefined && firstEscalated(directory, source, authors?.[named]) <= seqOf(key)
+      return named !== undefined && firstEscalated(directory, source, named) <= seqOf(key)
     })
   }
 

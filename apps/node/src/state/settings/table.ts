@@ -195,8 +195,11 @@ export const settingsByPrefix = {
       /**
        * For each person or channel in a step, by ID: the access of the author who added it. `from`: the author's first readable sequence.
        * `byRole`: the ID of an author who was not a manager of the channel. Absent for targets saved before 0.4.0.
+       * `by`: the ID of any author. Absent for targets saved before 0.5.0.
        */
-      authors: z.record(z.string(), z.object({ from: z.number(), byRole: text.optional() })).optional(),
+      authors: z
+        .record(z.string(), z.object({ from: z.number(), byRole: text.optional(), by: text.optional() }))
+        .optional(),
       templates: z.array(alarmTemplate),
       /** Duty roles, which may have been removed since. */
       ringFirst: ids.optional(),
@@ -225,6 +228,8 @@ export const settingsByPrefix = {
         priority: z.int().optional(),
         /** Its author is no manager, so it does not cover a roll call. */
         isByMember: z.literal(true).optional(),
+        /** The ID of the alert program, if the silence names no source and its author may not mute alerts. */
+        exceptSource: text.optional(),
         /** It covers only these members of a monitor's group. */
         members: z.array(text).optional(),
       }),
@@ -244,7 +249,7 @@ export const settingsByPrefix = {
   'alarms.source.': setting(sourceSettings, { rules: [], presets: [], keysSpanTopics: true }, 'program'),
   /** By program. A removed heartbeat is stored as null, so that its alarm is still cleared. */
   'heartbeat.': optional(z.object({ everyMs: z.number(), setAt: time }), 'program'),
-  /** By device or outgoing webhook: its assigned channels. */
+  /** By program: its assigned channels. */
   'program.channels.': optional(ids, 'program'),
   /** By device: its assigned channels, including those that the edge node does not replicate. */
   'program.routes.': setting(

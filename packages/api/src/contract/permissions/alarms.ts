@@ -1,10 +1,12 @@
 /** Who may act on an alarm, and who may change a channel's alarm settings. */
+
 import { msg, type NodeText } from '../node-text.ts'
 import { unknownChannel } from './channels.ts'
 import { isActive, isManager, managesChannel, type User, type UserChannel } from './facts.ts'
 import { conflict, forbidden, type Refusal } from './refusal.ts'
+import { dismissalRefusal, heartbeatRemedy, type SourceFacts } from './sources.ts'
 
-export interface AlarmFacts {
+export interface AlarmFacts extends SourceFacts {
   isOwn: boolean
   /** It waits for every recipient, not for any one. */
   isForEveryone: boolean
@@ -47,6 +49,7 @@ export function alarmRefusal(
     case 'cancelAlarm':
       return (
         heartbeatRefusal(alarm) ??
+        (alarm.isOwn ? null : dismissalRefusal(user, alarm)) ??
         (manages ? null : forbidden(msg`Only its sender or a manager of the channel may cancel an alarm.`))
       )
     case 'clearAlarm':
@@ -58,11 +61,7 @@ export function alarmRefusal(
 
 /** The node raises this alarm only once, so a person who ended it would hide a dead sender. */
 export const heartbeatRefusal = (alarm: Pick<AlarmFacts, 'isHeartbeat' | 'isOwn'>): Refusal | null =>
-  alarm.isHeartbeat && !alarm.isOwn
-    ? conflict(
-        msg`A heartbeat alarm ends when its source sends again. Acknowledge it, start maintenance, or remove the heartbeat.`,
-      )
-    : null
+  alarm.isHeartbeat && !alarm.isOwn ? conflict(heartbeatRemedy) : null
 
 function clearRefusal(alarm: AlarmFacts, isEntitled: boolean): Refusal | null {
   if ((alarm.isForEveryone && !alarm.isTaken) || alarm.isEscalation)

@@ -74,8 +74,6 @@ export class HeartbeatAlarms implements Part {
   readonly #o: HeartbeatAlarmsOptions
   /** IDs of the overdue programs. */
   readonly #missing = new Set<string>()
-  /** By ID, the names of the monitored programs that may post nowhere. */
-  readonly #withoutChannel = new Map<string, string>()
 
   constructor(options: HeartbeatAlarmsOptions) {
     this.#o = options
@@ -171,23 +169,18 @@ export class HeartbeatAlarms implements Part {
         }),
       )
     }
-    const [name] = this.#withoutChannel.values()
-    if (name !== undefined)
-      throw new Error(`The program ${name} has a heartbeat, but no channel in which it may post`)
   }
 
   #due(id: string): Post[] {
     const { directory, standing, heartbeats } = this.#o
     const { table } = heartbeats
     this.#missing.delete(id)
-    this.#withoutChannel.delete(id)
     const program = directory.people.get(id)
     if (program?.status !== 'active') return []
     const watched = table.isPaused(program) ? undefined : table.get(id)
     if (standing.home !== null && !(watched && table.isMonitoredHere(watched))) return []
     const channels = table.channelsOf(program)
     if (watched === undefined) return channels.flatMap((channel) => this.#withdrawal(program, channel) ?? [])
-    if (standing.home === null && channels.length === 0) this.#withoutChannel.set(id, program.name)
     if (isOverdue(watched.watch, watched.everyMs)) this.#missing.add(id)
     const site = table.siteOf(watched)
     return channels.flatMap((channel) => {

@@ -6,7 +6,7 @@ import type { Clock } from '../../../platform/clock.ts'
 import { firstReadable, mayRead } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { messageKey, seqOf } from '../../../state/keys.ts'
-import { assignedChannels } from '../../../state/program-channels.ts'
+import { postingChannels } from '../../../state/program-channels.ts'
 import type { LoggedInput } from './input-log.ts'
 
 const scanLimits = {
@@ -56,7 +56,7 @@ export class InputAccess {
   #channelsOfSource(): { id: string }[] {
     const { directory } = this.#o
     const routes = directory.settings.get(`program.routes.${this.#program.id}`)
-    return [...assignedChannels(directory, this.#program), ...routes].map(({ id }) => ({ id }))
+    return [...postingChannels(directory, this.#program), ...routes].map(({ id }) => ({ id }))
   }
 
   /**

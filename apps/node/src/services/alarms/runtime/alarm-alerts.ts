@@ -7,7 +7,7 @@ import type Database from 'better-sqlite3'
 import type { Standing } from '../../../data/standing.ts'
 import { AlertSet, type Alerts, type Finding } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
-import { firstEscalated } from '../../../state/alarm-policy.ts'
+import { pauseOf } from '../../../state/alarm-policy.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { alarmLimits } from '../../../state/alarms/alarm-states.ts'
 import type { Directory } from '../../../state/directory.ts'
@@ -131,9 +131,11 @@ export class AlarmAlerts {
         .stepsOf(id)
         .flatMap(({ isEmpty, round }, index) => (isEmpty && round === 0 ? index + 1 : []))
       const { directory } = this.#o
-      const authors = Object.values(directory.settings.get(`alarms.policy.${id}`).authors ?? {})
-      if (authors.some((author) => firstEscalated(directory, id, author) === Infinity)) {
-        const message = msg`Escalation targets of #${name} are skipped, because the administrator who added them can no longer read the channel. A manager of the channel can restore them by saving its alarm settings.`
+      const named = directory.settings
+        .get(`alarms.policy.${id}`)
+        .steps.flatMap(({ people, channels }) => [...people, ...channels])
+      if (named.some((target) => pauseOf(directory, id, target) !== null)) {
+        const message = msg`Escalation targets of #${name} are skipped, because the person who added them can no longer read the channel or post in the target. A manager of the channel can restore them by saving its alarm settings.`
         yield { level: 'alert', code: `escalation-empty:${name}`, message }
         continue
       }

@@ -35,7 +35,7 @@ export class EscalationPlan {
     this.#hasLifecycle = coreSupports(directory, 'alarmLifecycle')
   }
 
-  /** A channel's steps and their repeats, without the targets that reach nobody or whose author may not read the alarm. Default: a new alarm. */
+  /** A channel's steps and their repeats, without the targets that reach nobody, are paused, or may not read the alarm. Default: a new alarm. */
   stepsOf(channelId: string, alarm?: Alarm): PlannedStep[] {
     const seq = alarm ? firstTextSeq(alarm) : Number.MAX_SAFE_INTEGER
     return this.#reachingSteps(channelId).map(({ targets: all, ...step }) => {
@@ -62,7 +62,7 @@ export class EscalationPlan {
       const named = [...step.people, ...step.channels]
       const targets = step.targets.map((id, index) => ({
         id,
-        from: firstEscalated(this.#directory, channelId, policy.authors?.[named[index] ?? '']),
+        from: firstEscalated(this.#directory, channelId, named[index] ?? ''),
       }))
       return {
         afterMs: step.afterMs,

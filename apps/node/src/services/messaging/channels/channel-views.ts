@@ -17,6 +17,7 @@ import { isProvisional, messageKey, seqOf } from '../../../state/keys.ts'
 import { MentionRows } from '../../../state/mention-rows.ts'
 import { inChannelSql } from '../../../state/operations/thread-only-sql.ts'
 import { type AccountPreferences, accountScope, preferenceSql } from '../../../state/preferences.ts'
+import { SourceMarks } from '../../../state/sources.ts'
 import { JoinTimes } from './join-times.ts'
 import { LastMessages } from './last-messages.ts'
 
@@ -49,6 +50,7 @@ const unreadScan = {
 /** How people see channels: live, in `ready` and `channel` frames, and through the API. */
 export class ChannelViews {
   readonly joinTimes: JoinTimes
+  readonly sources: SourceMarks
   private readonly directory: Directory
   private readonly db: Database.Database
   private readonly ofPerson: Database.Statement
@@ -64,6 +66,7 @@ export class ChannelViews {
   constructor(directory: Directory, db: Database.Database) {
     this.directory = directory
     this.db = db
+    this.sources = new SourceMarks(directory, db)
     this.joinTimes = new JoinTimes(db)
     this.lastMessages = new LastMessages(db)
     this.ofPerson = db.prepare('SELECT channelNo, delivered, read FROM mark WHERE personNo = ?')

@@ -21,6 +21,7 @@ import { msg } from '@holdfast/api/contract/node-text'
 import { seesChannel, topicRefusal, unknownChannel } from '@holdfast/api/contract/permissions/channels'
 import { managesAllChannels } from '@holdfast/api/contract/permissions/facts'
 import { demand, errorOf } from '@holdfast/api/contract/permissions/refusal'
+import { mayDisconnect } from '@holdfast/api/contract/permissions/sources'
 import type Database from 'better-sqlite3'
 import type { Part } from '../../../data/part.ts'
 import type { Home } from '../../../data/standing.ts'
@@ -78,7 +79,7 @@ export class ChannelsService implements Part {
   }
 
   async listAll(query: ChannelsQuery, caller: Caller): Promise<Page<ChannelView>> {
-    return this.page(
+    const { rows, total } = this.page(
       query,
       caller,
       (c) =>
@@ -86,6 +87,10 @@ export class ChannelsService implements Part {
         (query.kind === undefined || c.kind === query.kind) &&
         (query.archived === undefined || (c.archivedAt !== null) === query.archived),
     )
+    return {
+      rows: rows.map((row) => ({ ...row, ...this.views.sources.ofChannel(this.find(row.id)) })),
+      total,
+    }
   }
 
   async get({ id, maxMembers = Infinity }: ChannelGet, caller: Caller): Promise<ChannelDetail> {
@@ -115,13 +120,20 @@ export class ChannelsService implements Part {
   private detail(channel: ChannelRecord, people: readonly PersonRecord[], caller: Caller): ChannelDetail {
     const groups = this.views.groupsOf(channel.id).flatMap((groupId) => {
       const group = this.directory.groups.get(groupId)
-      return group ? [{ id: group.id, name: group.name }] : []
+      return group
+        ? [{ id: group.id, name: group.name, ...this.views.sources.ofGroup(groupId, { channel }) }]
+        : []
     })
+    const source = this.views.sources.ofChannel(channel)
+    const mayArchive =
+      archiveRefusal(this.directory, channel, caller, this.alarms) === null &&
+      (channel.archivedAt !== null || mayDisconnect(caller, source))
     return {
       ...this.view(channel, caller),
+      ...source,
       members: memberViews(this.directory, this.views, channel, people),
       groups,
-      ...(archiveRefusal(this.directory, channel, caller, this.alarms) === null && { mayArchive: true }),
+      ...(mayArchive && { mayArchive }),
     }
   }
 
@@ -167,8 +179,7 @@ export class ChannelsService implements Part {
   }
 
   async setArchived(value: ChannelArchived, caller: Caller): Promise<void> {
-    const refusal = archiveRefusal(this.directory, this.visible(value.id, caller), caller, this.alarms)
-    if (refusal !== null) throw new HoldfastError('forbidden', refusal)
+    demand(archiveRefusal(this.directory, this.visible(value.id, caller), caller, this.alarms))
     await this.proposer.propose('channel.archive', callerActor(caller), value)
   }
 

@@ -57,6 +57,7 @@ export function memberViews(
       role,
       via: via === null ? null : (directory.groups.get(via)?.name ?? via),
       ...(isUnassigned(directory, person, channel) && { isUnassigned: true as const }),
+      ...views.sources.ofMember(channel, person),
       ...(person.kind !== 'person' && { isProgram: true as const }),
       ...(person.status === 'suspended' && { isSuspended: true as const }),
       joinedAt: joinTimes.get(person.id) ?? 0,

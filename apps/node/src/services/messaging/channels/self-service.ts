@@ -1,8 +1,12 @@
 /** Permissions on channels that come from a channel role or a facility setting, in addition to those of the policy table. */
+
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import { msg } from '@holdfast/api/contract/node-text'
+
+import { forbidden, type Refusal } from '@holdfast/api/contract/permissions/refusal'
+
 import { allowed } from '@holdfast/api/contract/policy'
 import type { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { isManager } from '../../../state/conversation.ts'
@@ -44,18 +48,28 @@ export function archiveRefusal(
   channel: ChannelRecord,
   caller: Caller,
   alarms: Pick<AlarmRows, 'openIn'>,
-): string | null {
-  if (channel.kind === 'direct') return 'A direct conversation cannot be archived.'
+): Refusal | null {
+  if (channel.kind === 'direct') return forbidden(msg`A direct conversation cannot be archived.`)
   if (allowed('channels.archive', caller.role)) return null
-  const onlyStaff = 'Only an owner, security officer or operator can archive or unarchive'
-  if (!facilitySettings(directory).memberChannels) return `${onlyStaff} channels in this facility.`
+  if (!facilitySettings(directory).memberChannels)
+    return forbidden(
+      msg`Only an owner, security officer or operator can archive or unarchive channels in this facility.`,
+    )
   if (!manages(directory, channel, caller))
-    return 'Only a manager of the channel can archive or unarchive it.'
-  if (directory.settings.get('defaultChannels').includes(channel.id)) return `${onlyStaff} a default channel.`
-  if (channel.archivedAt === null) {
-    if (alarms.openIn(channel.no).length > 0) return `${onlyStaff} a channel with open alarms.`
-    if (isEscalationTarget(directory, channel.id)) return `${onlyStaff} an escalation target.`
-  }
-  const hasProgram = directory.programs().some(({ no }) => channel.members.has(no))
-  return hasProgram ? `${onlyStaff} a channel with equipment or programs.` : null
+    return forbidden(msg`Only a manager of the channel can archive or unarchive it.`)
+  if (directory.settings.get('defaultChannels').includes(channel.id))
+    return forbidden(
+      msg`Only an owner, security officer or operator can archive or unarchive a default channel.`,
+    )
+  if (channel.archivedAt === null && alarms.openIn(channel.no).length > 0)
+    return forbidden(
+      msg`Only an owner, security officer or operator can archive or unarchive a channel with open alarms.`,
+    )
+  if (channel.archivedAt === null && isEscalationTarget(directory, channel.id))
+    return forbidden(
+      msg`Only an owner, security officer or operator can archive or unarchive an escalation target.`,
+    )
+  return directory.programs().some(({ no }) => channel.members.has(no))
+    ? forbidden(msg`Only staff can archive or unarchive a channel with equipment or programs.`)
+    : null
 }

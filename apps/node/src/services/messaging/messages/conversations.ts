@@ -23,6 +23,7 @@ import type { TimeSlices } from '../../../platform/time-slices.ts'
 import type { ThreadAnswer } from '../../../reader/protocol.ts'
 import type { Reader } from '../../../reader/reader.ts'
 import {
+  admitAlarmDeletion,
   admitAlarmOperation,
   admitEscalation,
   admitParticipant,
@@ -270,6 +271,7 @@ export class Conversations {
     const row = rule.target === null ? undefined : this.target.get(messageKey(channelNo, target))
     // The state machine knows only the account's role, so an offline session is checked here in full.
     if (row !== undefined || (isOffline && rule.target !== null)) admitTarget(operation, row, by, directory)
+    if (name === 'delete') admitAlarmDeletion(directory, this.alarms.ofMessage(channelNo, target), by.person)
     if (row === undefined || !isAlarmOperation(name)) return
     const alarm = this.alarms.ofMessage(channelNo, target)
     if (alarm !== undefined)

@@ -1,4 +1,5 @@
 /** Lists, resends and discards undelivered messages: a user's own, and those of programs for staff. */
+
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
@@ -16,10 +17,11 @@ import type Database from 'better-sqlite3'
 import type { Proposer } from '../../../log/proposer.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { isReadable, usesSql } from '../../../state/apply/files.ts'
+import { timeAtSql } from '../../../state/apply/messages.ts'
 import { wasSetAsideSql } from '../../../state/apply/set-aside.ts'
 import { callerActor } from '../../../state/commands.ts'
-import { isMember, may, mayRead } from '../../../state/conversation.ts'
-import type { Directory, PersonRecord } from '../../../state/directory.ts'
+import { firstReadable, isMember, may, mayRead } from '../../../state/conversation.ts'
+import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
 import { messageKey } from '../../../state/keys.ts'
 import { demandDevice, lacksProof } from '../../identity/auth/device-policy.ts'
@@ -215,11 +217,20 @@ export class Undelivered {
   #mayRead({ channelId, at }: Row, caller: Caller): boolean {
     const { directory } = this.#o
     const person = this.#person(caller.personId)
-    return (
-      mayRead(directory.channels.get(channelId), person.no) &&
-      at > closedAt(person) &&
-      !lacksProof(directory, caller)
-    )
+    const channel = directory.channels.get(channelId)
+    if (channel === undefined || !mayRead(channel, person.no) || lacksProof(directory, caller)) return false
+    return at > closedAt(person) && this.#isInHistory(channel, person, at)
+  }
+
+  /** An undelivered message has no sequence, so its time places it: after the reader's first entry, or after the reader joined. */
+  #isInHistory(channel: ChannelRecord, { id, no }: PersonRecord, at: number): boolean {
+    const { db, views, isEdge } = this.#o
+    if (channel.kind === 'open') return true
+    const firstKey = messageKey(channel.no, firstReadable(channel, no))
+    const first = prepared(db, timeAtSql).get(firstKey) as { at: number } | undefined
+    if (first !== undefined && first.at < at) return true
+    // An edge node does not know when somebody joined.
+    return !isEdge && (views.joinTimes.of(channel.id, [id]).get(id) ?? Infinity) <= at
   }
 
   #ownRows({ personId }: Caller): Row[] {

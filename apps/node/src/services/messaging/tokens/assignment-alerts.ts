@@ -4,7 +4,13 @@ import type { Finding } from '../../../platform/alerts.ts'
 import { conjunction, shortList } from '../../../platform/texts.ts'
 import { peopleIn } from '../../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
-import { assignedChannels, isRouted, isUnassigned } from '../../../state/program-channels.ts'
+import {
+  assignedChannels,
+  isConfiguredSource,
+  isUnassigned,
+  postingChannels,
+} from '../../../state/program-channels.ts'
+import { isLive } from '../../../state/sources.ts'
 
 const reviewShownMs = 30 * 86_400_000
 const namedItems = 5
@@ -17,23 +23,34 @@ const membership = (person: PersonRecord, { name }: ChannelRecord): NodeText =>
   msg`${userName(person)} in ${name ?? ''}`
 
 export function* unassignedChannels(directory: Directory): Generator<Finding> {
-  for (const program of directory.people.values()) {
-    if (!isRouted(program) || program.status !== 'active') continue
+  for (const program of directory.programs()) {
+    if (program.status !== 'active' || !isConfiguredSource(directory, program)) continue
+    const { name } = program
     const names = [...directory.channelsOf(program.no)]
       .filter((channel) => channel.archivedAt === null && isUnassigned(directory, program, channel))
-      .map(({ name }) => name ?? '')
+      .map((channel) => channel.name ?? '')
       .sort()
-    if (names.length === 0) continue
-    const [list, command] = [listed(names), `holdfast channel add ${names[0]} ${program.name}`]
-    yield {
-      level: assignedChannels(directory, program).length === 0 ? 'alert' : 'warning',
-      code: `program-unassigned:${program.name}`,
-      message:
-        program.pushTo === null
-          ? msg`The program ${program.name} posts no syslog, SNMP, mail or MQTT alarms in these channels, because no owner or security officer added it: ${list}. Assign or remove it in the channel's member list, or run '${command}'.`
-          : msg`The program ${program.name} forwards nothing from these channels, because no owner or security officer added it: ${list}. Assign or remove it in the channel's member list, or run '${command}'.`,
-    }
+    const hasRoute = postingChannels(directory, program).some((channel) => isLive(channel, program))
+    const code = `program-unassigned:${name}` as const
+    if (names.length > 0) {
+      const isCutOff = !assignedChannels(directory, program).some((channel) => isLive(channel, program))
+      yield { level: isCutOff ? 'alert' : 'warning', code, message: unassignedText(program, names) }
+    } else if (!hasRoute && program.pushTo === null && directory.sessionsOf(program.id).length > 0)
+      yield {
+        level: 'alert',
+        code,
+        message: msg`The program ${name} has no channel in which it may post, so its alarms reach nobody. Run '${`holdfast channel add CHANNEL ${name}`}', or revoke its tokens if it is obsolete.`,
+      }
   }
+}
+
+function unassignedText({ name, can, pushTo }: PersonRecord, names: readonly string[]): NodeText {
+  const [list, command] = [listed(names), `holdfast channel add ${names[0]} ${name}`]
+  if (pushTo !== null)
+    return msg`The program ${name} forwards nothing from these channels, because no owner or security officer added it: ${list}. Assign or remove it in the channel's member list, or run '${command}'.`
+  return can?.includes('device')
+    ? msg`The program ${name} posts no syslog, SNMP, mail or MQTT alarms in these channels, because no owner or security officer added it: ${list}. Assign or remove it in the channel's member list, or run '${command}'.`
+    : msg`The program ${name} posts no heartbeat alarms in these channels, because no owner or security officer added it: ${list}. Assign or remove it in the channel's member list, or run '${command}'.`
 }
 
 /** The results of `channel.reviewMemberships`, whose audit event has the whole lists. */

@@ -35,8 +35,10 @@ export function programAlertsPart({ directory, proposer, alerts, clock, leads }:
     if (isSuspended && coreSupports(directory, 'builtInPrograms'))
       await proposer.propose('person.resumeBuiltIn', systemActor, {})
   }
+  const job = new Job({ name: 'program-alerts', everyMs: programCheckMs, run: check })
   return {
     name: 'program-alerts',
+    committed: { channel: () => job.wake() },
     jobs: [
       new Job({
         name: 'built-in-programs',
@@ -45,7 +47,7 @@ export function programAlertsPart({ directory, proposer, alerts, clock, leads }:
         runsAtStart: true,
         run: resume,
       }),
-      new Job({ name: 'program-alerts', everyMs: programCheckMs, run: check }),
+      job,
     ],
   }
 }

@@ -1,12 +1,13 @@
 /** Chooses the names for which a certificate is served. */
-import type { X509Certificate } from 'node:crypto'
+
+import { X509Certificate } from 'node:crypto'
 import { type CertificateView, certificateLimits } from '@holdfast/api/contract/certificate'
 import { asciiHostName, hostOf } from '@holdfast/api/contract/domain'
 import { msg } from '@holdfast/api/contract/node-text'
 import type { Config } from '../../../config/config.ts'
 import type { StateView } from '../../../data/state-view.ts'
 import { coreScope } from '../../../state/site-certificate.ts'
-import { coreSiteNames, reservedNames } from '../../../state/site-names.ts'
+import { coreSiteNames, reservedNames, siteCertificateOf } from '../../../state/site-names.ts'
 import { quote } from '../../../trust/certificate-problem.ts'
 import { hostnamesOf } from '../../../trust/certificates.ts'
 import { refusal } from './refusal.ts'
@@ -18,6 +19,8 @@ export interface NameRules {
   facility: readonly string[]
   /** The certificate must not even be valid for these: the core's names, for an edge node's certificate. */
   forbidden: readonly string[]
+  /** For the core's certificate: the name of an edge node whose certificate is valid for a new name. */
+  edgeCovering?: (name: string) => string | undefined
 }
 
 export type NameContext = Pick<StateView, 'directory' | 'folder'> & { config: Pick<Config, 'clusterAddress'> }
@@ -31,7 +34,16 @@ export function nameRules({ directory, folder, config }: NameContext, scope = co
     ...[node, inDomain, former].flatMap((pair) => (pair ? hostnamesOf(pair.certificate) : [])),
     ...hostsOf(directory.nodes.values()),
   ]
+  // A name in service stays, or its renewal would fail and the certificate would expire.
+  const edgeCovering = (name: string) =>
+    scope !== coreScope || coreSiteNames(directory).includes(name)
+      ? undefined
+      : [...directory.edges.values()].find(({ id }) => {
+          const { installed } = siteCertificateOf(directory, id)
+          return installed !== null && isValidFor(new X509Certificate(installed.chain), name)
+        })?.name
   return {
+    edgeCovering,
     reserved: [
       ...reservedNames(directory),
       ...(config.clusterAddress === null ? [] : [config.clusterAddress]),
@@ -44,6 +56,9 @@ export function nameRules({ directory, folder, config }: NameContext, scope = co
   }
 }
 
+const isValidFor = (leaf: X509Certificate, name: string): boolean =>
+  leaf.checkHost(name, { subject: 'never', partialWildcards: false }) !== undefined
+
 export function checkNames(names: readonly string[], rules: NameRules): void {
   const reserved = names.find((name) => rules.reserved.includes(name))
   if (reserved !== undefined)
@@ -51,6 +66,13 @@ export function checkNames(names: readonly string[], rules: NameRules): void {
       msg`The name ${reserved} must keep the facility’s certificate, because nodes and the trust page rely on it. Use another name.`,
     )
   refuseForbidden(names.find((name) => rules.forbidden.includes(name)))
+  for (const name of names) {
+    const edge = rules.edgeCovering?.(name)
+    if (edge !== undefined)
+      throw refusal(
+        msg`The certificate of the edge node ${edge} is valid for ${name}, so the core cannot use that name. Use another name, or replace that certificate first.`,
+      )
+  }
 }
 
 function refuseForbidden(name: string | undefined): void {
@@ -70,8 +92,7 @@ export function chooseNames(
     throw refusal(
       msg`The certificate has no DNS name in its subject alternative names, which browsers require.`,
     )
-  const covers = (name: string) =>
-    leaf.checkHost(name, { subject: 'never', partialWildcards: false }) !== undefined
+  const covers = (name: string) => isValidFor(leaf, name)
   refuseForbidden(rules.forbidden.find(covers))
   const excluded = [...rules.reserved, ...rules.facility, ...(previous?.unusedNames ?? [])]
   const added = listed.filter((name) => asciiHostName(name) === name && !excluded.includes(name))

@@ -1,10 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { afterAll, expect, test } from 'vitest'
 import { caExtension, SitePki } from '../../../../test/site-pki.ts'
+import type { EdgeRecord } from '../../../state/directory.ts'
+import { TestMachine } from '../../../state/machine-fixture.ts'
 import { expiryFindings, renewalTime } from './expiry.ts'
 import { readFiles } from './formats/read-files.ts'
+import { type NameContext, nameRules } from './name-rules.ts'
 import { createKey, createRequest } from './signing-request.ts'
-import { type Validation, validate } from './validate.ts'
+import { type Validated, type Validation, validate } from './validate.ts'
 
 const dayMs = 86_400_000
 const name = 'chat.example.org'
@@ -139,6 +142,24 @@ test('serves a wildcard for chosen names, but not at an edge node if it covers t
   await expect(check('any.crt any.key', { names, rules: { ...rules, forbidden: [name] } })).rejects.toThrow(
     'core’s name',
   )
+})
+
+test('refuses a new name of the core that an edge node’s wildcard covers, but renews one in service', async () => {
+  pki.issue('wild', ['*.example.org'])
+  const edge = await check('wild.crt wild.key', { names: ['pier.example.org'] })
+  const core = await check('rsa.crt rsa.key')
+  using machine = new TestMachine().setUp()
+  const { directory } = machine.machine
+  directory.edges.set('e_1', { id: 'e_1', name: 'pier' } as EdgeRecord)
+  const install = (scope: string, { view, chain }: Validated) =>
+    machine.control('certificate.install', { scope, view, chain, sealedKey: '', acmeId: null })
+  const context = { directory, folder: { trust: {} }, config: { clusterAddress: null } } as NameContext
+  install('e_1', edge)
+  await expect(check('rsa.crt rsa.key', { rules: nameRules(context) })).rejects.toThrow(
+    'edge node pier is valid for chat.example.org',
+  )
+  install('core', core)
+  expect((await check('rsa.crt rsa.key', { rules: nameRules(context) })).view.names).toEqual([name])
 })
 
 test.each(['rsa-2048', 'ecdsa-p256', 'ecdsa-p384'] as const)(

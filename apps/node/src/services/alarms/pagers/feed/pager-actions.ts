@@ -1,10 +1,12 @@
 /** The buttons of a notification beside its answer: which ones an alarm gets, and the operation of each. */
+
 import type { AlarmAction } from '@holdfast/api/contract/alarm-state'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Clock } from '../../../../platform/clock.ts'
 import { type Alarm, faultKeyOf, isReopened, revisionOf, senderIdOf } from '../../../../state/alarms/alarm.ts'
 import { offeredActions } from '../../../../state/alarms/alarm-offers.ts'
 import { alarmRefOf, clearingFields, shelvingFields } from '../../../../state/alarms/alarm-view.ts'
+import { isAlertSender } from '../../../../state/built-in-programs.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { pagerShelveMs } from '../../../../state/pager-session.ts'
 import type { AlarmBoard } from '../../runtime/alarm-board.ts'
@@ -33,7 +35,7 @@ export class PagerActions {
     const { forbidsShelving } = this.#o.directory.settings.get(`alarms.policy.${channelId}`)
     const wanted: AlarmAction[] = isReopened(alarm) && alarm.handedBack === null ? ['clear'] : []
     wanted.push('escalate')
-    if (!forbidsShelving) wanted.push('shelve')
+    if (!forbidsShelving && !isAlertSender(this.#o.directory, senderIdOf(alarm))) wanted.push('shelve')
     return this.#offers(alarm, anyone, wanted)
   }
 

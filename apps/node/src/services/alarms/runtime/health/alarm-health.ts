@@ -16,7 +16,7 @@ import { ringsOnce } from '../../../../state/alarms/alarm-states.ts'
 import { accessTo, mayManage } from '../../../../state/alarms/alarm-view.ts'
 import { may, mayRead } from '../../../../state/conversation.ts'
 import { isServedAt, sitesOf } from '../../../../state/edge-scope.ts'
-import { assignedChannels } from '../../../../state/program-channels.ts'
+import { postingChannels } from '../../../../state/program-channels.ts'
 import type { AlarmBoard, BoardAlarm } from '../alarm-board.ts'
 import type { FaultIndex } from '../list/fault-index.ts'
 import { type Coverage, type CoverageOptions, firstByName, reachIn, readCoverage } from './coverage.ts'
@@ -97,7 +97,7 @@ export class AlarmHealth implements AlarmHealthApi {
     const program = directory.findPerson(query.program)
     if (!program?.can) throw new HoldfastError('not-found', 'There is no such program.')
     const callerNo = directory.people.get(caller.personId)?.no ?? 0
-    return assignedChannels(directory, program)
+    return postingChannels(directory, program)
       .filter((channel) => channel.kind !== 'direct' && may('send', channel, program))
       .map((channel) => {
         const { members, unreachable, view } = reachIn(this.#o, channel)

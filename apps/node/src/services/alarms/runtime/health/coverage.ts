@@ -6,7 +6,7 @@ import { audienceOf } from '../../../../state/alarms/alarm-access.ts'
 import type { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../../state/directory.ts'
 import { lastIssuedTokens } from '../../../../state/newest-token.ts'
-import { assignedChannels } from '../../../../state/program-channels.ts'
+import { postingChannels } from '../../../../state/program-channels.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
 
 export interface CoverageOptions {
@@ -72,7 +72,7 @@ function alarmChannels(directory: Directory, rows: Pick<AlarmRows, 'hasAny'>): C
       rules.some((rule) => rule.do === 'ring')
     const rings = (channelNo: number) =>
       hasRule || (!program.can?.includes('device') && rows.hasAny({ channelNo, senderNo: program.no }))
-    for (const { id, no, kind } of assignedChannels(directory, program))
+    for (const { id, no, kind } of postingChannels(directory, program))
       if (kind !== 'direct' && rings(no)) ids.add(id)
   }
   return [...ids].flatMap((id) => channels.get(id) ?? []).filter(({ archivedAt }) => archivedAt === null)

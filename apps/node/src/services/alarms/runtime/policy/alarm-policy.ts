@@ -13,7 +13,7 @@ import { allowed } from '@holdfast/api/contract/policy'
 import type { Part } from '../../../../data/part.ts'
 import type { Proposer } from '../../../../log/proposer.ts'
 import { newId } from '../../../../platform/random.ts'
-import { demandPolicyManager, firstEscalated, newAlarmSender } from '../../../../state/alarm-policy.ts'
+import { demandPolicyManager, newAlarmSender, pauseOf } from '../../../../state/alarm-policy.ts'
 import { audienceOf } from '../../../../state/alarms/alarm-access.ts'
 import { callerActor } from '../../../../state/commands.ts'
 import { may, mayRead } from '../../../../state/conversation.ts'
@@ -44,17 +44,16 @@ export class AlarmPolicyService implements Part, AlarmPolicyApi {
       senderId,
       steps,
       templates,
-      authors,
       ringFirst = [],
       repeat = null,
       clearing,
       forbidsShelving,
     } = directory.settings.get(`alarms.policy.${id}`)
     const sender = directory.people.get(senderId ?? '')
-    const withAuthor = (target: EscalationTarget): EscalationTarget =>
-      target.problem === null && firstEscalated(directory, id, authors?.[target.id]) === Infinity
-        ? { ...target, problem: 'author-left' }
-        : target
+    const withAuthor = (target: EscalationTarget): EscalationTarget => ({
+      ...target,
+      problem: target.problem ?? pauseOf(directory, id, target.id),
+    })
     return {
       channel: id,
       version: directory.settings.version(`alarms.policy.${id}`),

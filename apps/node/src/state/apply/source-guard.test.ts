@@ -1,0 +1,336 @@
+import { heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
+import { mayDisconnect, type SourceFacts } from '@holdfast/api/contract/permissions/sources'
+import { describe, expect, test } from 'vitest'
+import { unassignedChannels } from '../../services/messaging/tokens/assignment-alerts.ts'
+import { AlarmRows } from '../alarms/alarm-rows.ts'
+import { shelvingFields } from '../alarms/alarm-view.ts'
+import type { Actor } from '../commands.ts'
+import { contentOf, owner, rowsOf, sequenceFault, storedDirectory } from '../machine-fixture.ts'
+import { assignedChannels } from '../program-channels.ts'
+import { anna, helpdesk, operator, SourceSite, security } from '../source-fixture.ts'
+
+const device = { can: ['post', 'device'], networks: ['10.0.0.1'] }
+const disconnected = 'Disconnected panel from this channel. No further alarms are passed on.'
+const withHeartbeat = (site: SourceSite, program: string) =>
+  site.run('token.setHeartbeat', { program, expectEveryMs: 60_000 })
+const assigned = (site: SourceSite, id: string) =>
+  assignedChannels(site.directory, site.person(id))
+    .map(({ name }) => name)
+    .sort()
+
+/** The panel is in `fire` by name, or only through a group. */
+function withPanel(site: SourceSite, isGrouped = false) {
+  const fire = site.channel('fire', { kind: 'announcement' })
+  const log = site.channel('fire-log')
+  const panel = site.program('panel', isGrouped ? [log] : [fire, log], device)
+  const group = site.newId('g')
+  if (isGrouped) {
+    site.run('group.create', { id: group, name: 'panels', description: '', members: [panel] })
+    site.run('channel.addMembers', { id: fire, members: [], groups: [group], byRole: true })
+    site.run('channel.setMemberRole', { id: fire, person: panel, role: 'poster', byRole: true })
+  }
+  return { fire, log, panel, group }
+}
+
+type Ids = ReturnType<typeof withPanel>
+interface Way {
+  command: string
+  payload: (ids: Ids) => object
+  /** Somebody who may use the command on anything but a source. */
+  by: Actor
+  /** The fact by which a page hides its control. */
+  mark: (site: SourceSite, ids: Ids) => SourceFacts
+  isGrouped?: true
+}
+const ofMember: Way['mark'] = (site, { fire, panel }) =>
+  site.marks.ofMember(site.record(fire), site.person(panel))
+const ofProgram: Way['mark'] = (site, { panel }) => site.marks.ofProgram(site.person(panel))
+const removal = ({ fire, panel }: Ids) => ({ id: fire, members: [panel], groups: [], byRole: false })
+const account = ({ panel }: Ids) => ({ id: panel })
+
+const ways: Record<string, Way> = {
+  'removing it': { command: 'channel.removeMembers', payload: removal, by: anna, mark: ofMember },
+  'removing it by role': { command: 'channel.removeMembers', payload: removal, by: operator, mark: ofMember },
+  'demoting it': {
+    command: 'channel.setMemberRole',
+    payload: ({ fire, panel }) => ({ id: fire, person: panel, role: 'member', byRole: false }),
+    by: anna,
+    mark: ofMember,
+  },
+  'removing its group': {
+    command: 'channel.removeMembers',
+    payload: ({ fire, group }) => ({ id: fire, members: [], groups: [group], byRole: false }),
+    by: anna,
+    mark: (site, { fire, group }) => site.marks.ofGroup(group, { channel: site.record(fire) }),
+    isGrouped: true,
+  },
+  'removing it from its group': {
+    command: 'group.removeMembers',
+    payload: ({ panel, group }) => ({ id: group, members: [panel] }),
+    by: operator,
+    mark: (site, { panel, group }) => site.marks.ofGroup(group, { member: site.person(panel) }),
+    isGrouped: true,
+  },
+  'deleting its group': {
+    command: 'group.remove',
+    payload: ({ group }) => ({ id: group }),
+    by: operator,
+    mark: (site, { group }) => site.marks.ofGroup(group),
+    isGrouped: true,
+  },
+  'archiving its channel': {
+    command: 'channel.archive',
+    payload: ({ fire }) => ({ id: fire, archived: true }),
+    by: operator,
+    mark: (site, { fire }) => site.marks.ofChannel(site.record(fire)),
+  },
+  'suspending it': { command: 'person.suspend', payload: account, by: helpdesk, mark: ofProgram },
+  'ending its sessions': { command: 'person.endSessions', payload: account, by: helpdesk, mark: ofProgram },
+  'revoking its token': {
+    command: 'token.revoke',
+    payload: ({ panel }) => ({ program: panel }),
+    by: helpdesk,
+    mark: ofProgram,
+  },
+}
+
+describe('disconnecting a source', () => {
+  test.each(Object.entries(ways))('by %s needs the right to assign it, and tells the channel', (_, way) => {
+    using site = new SourceSite()
+    const ids = withPanel(site, way.isGrouped)
+    site.raise(ids.panel, ids.fire, 'smoke')
+    const [rows, notices] = [rowsOf(site.db, ['applied']), site.notices(ids.fire)]
+    const offered = [way.by, security].map(({ id }) => mayDisconnect(site.person(id), way.mark(site, ids)))
+    expect(offered).toEqual([false, true])
+
+    expect(site.attempt(way.command, way.payload(ids), way.by)).toBe('forbidden')
+    expect(rowsOf(site.db, ['applied'])).toEqual(rows)
+    expect(contentOf(site.directory)).toEqual(contentOf(storedDirectory(site.db)))
+
+    site.run(way.command, way.payload(ids), security)
+    expect(site.notices(ids.fire)).toEqual([...notices, disconnected])
+    const seq = site.record(ids.fire).head
+    for (const t of ['edit', 'delete'])
+      expect(site.perform(anna.id, ids.fire, { t, seq, ...(t === 'edit' && { body: 'x' }) })).not.toBe('done')
+  })
+
+  test.each(Object.entries(ways))('by %s is unchanged while a core node runs 0.4.0', (_, way) => {
+    using site = new SourceSite()
+    site.setVersion('0.4.0')
+    const ids = withPanel(site, way.isGrouped)
+    expect(way.mark(site, ids)).toEqual({})
+    site.run(way.command, way.payload(ids), way.by)
+    expect(site.notices(ids.fire)).toEqual([])
+  })
+
+  test('by reporting a lost edge node stays open to operators, and tells the channel', () => {
+    using site = new SourceSite()
+    const { fire, panel } = withPanel(site)
+    const edge = site.newId('e')
+    site.run('edge.invite', {
+      id: edge,
+      name: 'pier',
+      hash: 'h',
+      lifeMs: 60_000,
+      channels: null,
+      groups: null,
+      days: 7,
+    })
+    site.db.prepare("UPDATE edge SET key = 'k', joinedAt = 1").run()
+    site.machine.load()
+    site.run('edge.shown', { edge, session: site.sessionOf(panel) })
+    site.run('edge.remove', { id: edge, isLost: true }, operator)
+    expect(site.notices(fire)).toEqual([disconnected])
+  })
+
+  test('by erasure tells the channel without the name', () => {
+    using site = new SourceSite()
+    const { fire, panel } = withPanel(site)
+    site.run('person.eraseAndKeepName', { id: panel })
+    expect(site.notices(fire)).toEqual([disconnected.replace('panel', 'an erased program')])
+  })
+
+  test.each<[string, object, ((site: SourceSite, program: string, channel: string) => unknown)?]>([
+    ['an outgoing webhook', { can: ['read'], pushTo: 'https://tannoy.internal/' }],
+    ['a program with a heartbeat', {}, withHeartbeat],
+    [
+      'an incoming webhook that has rung',
+      {},
+      (site, program, channel) => site.raise(program, channel, 'disk'),
+    ],
+    [
+      'a program with an alarm rule',
+      {},
+      (site, program) =>
+        site.run('token.setAlarmRule', {
+          program,
+          alarmRule: { ack: { withinMs: 60_000, from: 'any' }, minPriority: 'high' },
+        }),
+    ],
+    ['a device that waits for a new token', device, (site, program) => site.run('token.revoke', { program })],
+    ['a suspended device', device, (site, id) => site.run('person.suspend', { id })],
+  ])('is refused for %s', (_, fields, prepare) => {
+    using site = new SourceSite()
+    const fire = site.channel('fire')
+    const panel = site.program('panel', [fire], fields)
+    prepare?.(site, panel, fire)
+    const payload = { id: fire, members: [panel], groups: [], byRole: false }
+    expect(site.attempt('channel.removeMembers', payload, anna)).toBe('forbidden')
+  })
+
+  test('a manager still removes an ordinary bot, an unassigned device and a redundant group', () => {
+    using site = new SourceSite()
+    const { fire, log, panel, group } = withPanel(site, true)
+    const remove = (id: string, members: string[], groups: string[] = []) =>
+      site.run('channel.removeMembers', { id, members, groups, byRole: false }, anna)
+    const bot = site.program('bot', [log])
+    expect(site.marks.ofMember(site.record(log), site.person(bot))).toEqual({})
+    remove(log, [bot])
+    site.add(log, [bot], anna)
+    expect(site.perform(bot, log, { t: 'send', body: 'Build passed' })).toBe('done')
+    remove(site.channel('lounge', { members: [panel] }), [panel])
+    site.add(fire, [panel])
+    expect(site.marks.ofGroup(group)).toEqual({})
+    remove(fire, [], [group])
+  })
+
+  test('a refusal also takes back the notices that the command has posted', () => {
+    using site = new SourceSite()
+    const fire = site.channel('fire', { members: [helpdesk.id] })
+    const panel = site.program('panel', [fire], device)
+    const steps = [{ afterMs: 0, people: [helpdesk.id], channels: [] }]
+    site.run(
+      'alarmPolicy.set',
+      { channel: fire, steps, newSender: { id: site.newId('p'), name: 'alarms' } },
+      anna,
+    )
+    const { head } = site.record(fire)
+    const payload = { id: fire, members: [helpdesk.id, panel], groups: [], byRole: false }
+    const send = [0, site.record(fire).no, site.person(anna.id).no, 'next', 'Text', 0, null]
+    const { outcomes } = site.apply([[4, 'channel.removeMembers', anna, payload], send])
+    expect(outcomes).toEqual([
+      { refused: ['forbidden', expect.stringContaining('disconnect panel')] },
+      head + 1,
+    ])
+    expect(sequenceFault(site.db)).toBeNull()
+  })
+
+  test('equipment without a channel raises an alert, until it is resumed or revoked', () => {
+    using site = new SourceSite()
+    const fire = site.channel('fire')
+    const panel = site.program('panel', [fire], device)
+    const alerts = () => [...unassignedChannels(site.directory)].map(({ level, code }) => `${level} ${code}`)
+    for (const archived of [true, false]) {
+      site.run('channel.archive', { id: fire, archived }, archived ? owner : operator)
+      expect(alerts()).toEqual(archived ? ['alert program-unassigned:panel'] : [])
+    }
+    expect(site.notices(fire)).toEqual([disconnected, 'Connected panel to this channel.'])
+    site.run('channel.removeMembers', { id: fire, members: [panel], groups: [], byRole: true })
+    expect(alerts()).toEqual(['alert program-unassigned:panel'])
+    site.run('token.revoke', { program: panel }, helpdesk)
+    expect(alerts()).toEqual([])
+  })
+})
+
+describe('subscribing to a source', () => {
+  test.each(['0.4.0', '0.5.0'])('a heartbeat of %s rings only in assigned channels', (version) => {
+    using site = new SourceSite()
+    site.setVersion(version)
+    const vault = site.channel('vault', { by: owner })
+    const camera = site.program('camera', [vault])
+    withHeartbeat(site, camera)
+    site.channel('earlier', { members: [camera] })
+    site.setVersion('0.5.0')
+    site.channel('created', { members: [camera] })
+    site.add(site.channel('added', { by: helpdesk }), [camera], helpdesk)
+    const group = site.newId('g')
+    site.run('group.create', { id: group, name: 'trap', description: '', members: [camera] }, helpdesk)
+    site.channel('grouped', { groups: [group], by: helpdesk })
+    expect(assigned(site, camera)).toEqual(version === '0.4.0' ? ['earlier', 'vault'] : ['vault'])
+    expect([...unassignedChannels(site.directory)]).toMatchObject([
+      { level: 'warning', code: 'program-unassigned:camera' },
+    ])
+    expect(site.notices(vault)).toEqual([])
+  })
+
+  test('both channels are told of an assignment, and of a removed heartbeat', () => {
+    using site = new SourceSite()
+    const [vault, gate] = [site.channel('vault'), site.channel('gate')]
+    const camera = site.program('camera', [vault])
+    withHeartbeat(site, camera)
+    site.add(gate, [camera], security)
+    site.run('token.setHeartbeat', { program: camera, expectEveryMs: null })
+    const removed = 'Removed the heartbeat of camera. A missing heartbeat no longer raises an alarm.'
+    expect([site.notices(vault), site.notices(gate)]).toEqual([
+      ['Connected camera to another channel, whose members now receive the same alarms.', removed],
+      ['Connected camera to this channel.', removed],
+    ])
+  })
+})
+
+describe('alerts and heartbeat alarms', () => {
+  const terms = { t: 'silence', forMs: 3_600_000, reason: 'Work' }
+  const alarmAt = (site: SourceSite, channel: string, seq: number) =>
+    AlarmRows.of(site.db).ofMessage(site.record(channel).no, seq)
+
+  test('only those who may mute alerts silence, shelve, cancel or delete them', () => {
+    using site = new SourceSite()
+    const ops = site.channel('ops', { members: [operator.id] })
+    const source = site.alertRule(ops)
+    const seq = site.raise(source, ops, 'disk-low')
+    const frames = [
+      { ...terms, source },
+      { ...terms, source, key: 'disk-low' },
+      { t: 'cancelAlarm', seq },
+      { t: 'delete', seq },
+      { t: 'edit', seq, body: 'All is well' },
+    ]
+    expect(frames.map((frame) => site.perform(anna.id, ops, frame))).toEqual(frames.map(() => 'forbidden'))
+    const alarm = alarmAt(site, ops, seq)
+    expect(
+      [anna, operator].map(({ id }) => alarm && shelvingFields(site.directory, alarm, site.person(id).no)),
+    ).toEqual([{}, { shelveKey: 'disk-low' }])
+    expect(site.perform(operator.id, ops, { ...terms, source })).toBe('done')
+    expect(site.perform(owner.id, ops, { t: 'delete', seq })).toBe('done')
+  })
+
+  test.each([
+    [anna, [undefined, true]],
+    [operator, [true, true]],
+  ])('the silence of a key by %o covers alerts only with that right', (by, silenced) => {
+    using site = new SourceSite()
+    const ops = site.channel('ops', { members: [operator.id] })
+    const senders = [site.alertRule(ops), site.program('panel', [ops], device)]
+    expect(site.perform(by.id, ops, { ...terms, key: 'disk-low' })).toBe('done')
+    const dataOf = (seq: number) => AlarmRows.of(site.db).message(site.record(ops).no, seq)?.data
+    expect(senders.map((id) => dataOf(site.raise(id, ops, 'disk-low'))?.silenced)).toEqual(silenced)
+  })
+
+  test('a manager cannot archive the channel of a notification rule, and removing the rule tells it', () => {
+    using site = new SourceSite()
+    const ops = site.channel('ops')
+    site.alertRule(ops)
+    expect(site.attempt('channel.archive', { id: ops, archived: true }, anna)).toBe('forbidden')
+    site.run(
+      'alert.removeRule',
+      { version: site.directory.settings.version('alerts.config'), id: 'rule' },
+      operator,
+    )
+    expect(site.notices(ops)).toEqual([disconnected.replace('panel', 'Holdfast alerts')])
+  })
+
+  test('a manager may silence a heartbeat for maintenance, but deletes its alarm only once it is cleared', () => {
+    using site = new SourceSite()
+    const vault = site.channel('vault')
+    const camera = site.program('camera', [vault])
+    withHeartbeat(site, camera)
+    const seq = site.raise(camera, vault, heartbeatAlarmKey)
+    expect(site.perform(anna.id, vault, { t: 'delete', seq })).toBe('forbidden')
+    expect(site.perform(anna.id, vault, { t: 'acknowledge', seq })).toBe('done')
+    // As an edge node forwards it after an outage.
+    expect(site.perform(anna.id, vault, { t: 'delete', seq }, { writtenAt: 1 })).toBe('forbidden')
+    site.perform(camera, vault, { t: 'send', body: 'Back', alarmKey: heartbeatAlarmKey, allClear: true })
+    expect(site.perform(anna.id, vault, { t: 'delete', seq })).toBe('done')
+    expect(site.perform(anna.id, vault, { ...terms, source: camera })).toBe('done')
+  })
+})

@@ -1,0 +1,79 @@
+/**
+ * Who may stop, divert or subscribe to the alarms of a source. The node guards the effect, whichever call would have it
+ * (`state/apply/source-guard.ts`), and marks each record whose removal, archiving or suspension has that effect with `source`.
+ */
+import type { ChannelKind, MemberRole } from '../names.ts'
+import { msg } from '../node-text.ts'
+import { allowed, maySpeakForServices } from '../policy.ts'
+import type { User } from './facts.ts'
+import { conflict, forbidden, type Refusal } from './refusal.ts'
+
+/** `equipment`: a device, an outgoing webhook, or a program that raises alarms. `alerts`: the built-in program "Holdfast alerts". */
+export type SourceKind = 'equipment' | 'alerts'
+
+export interface SourceFacts {
+  /** The kind of source that the action would stop. Absent: it stops none. */
+  source?: SourceKind | undefined
+}
+
+type Holder = Pick<User, 'role'>
+
+/** The right to connect a source is also the right to disconnect it. */
+export const controlsSource = ({ role }: Holder, kind: SourceKind): boolean =>
+  kind === 'alerts' ? allowed('alerts.saveRule', role) : maySpeakForServices(role)
+
+export const mayDisconnect = (user: Holder, { source }: SourceFacts): boolean =>
+  source === undefined || controlsSource(user, source)
+
+/** The kind whose right covers all these sources. */
+export const strictestSource = (kinds: readonly (SourceKind | undefined)[]): SourceKind | undefined =>
+  (['equipment', 'alerts'] as const).find((kind) => kinds.includes(kind))
+
+const keepsAlerts = forbidden(
+  msg`Only an owner, security officer or operator may stop the alarms of "Holdfast alerts". Acknowledge the alarm, or ask one of them.`,
+)
+
+/** @param name of the source */
+export function disconnectRefusal(user: Holder, facts: SourceFacts & { name: string }): Refusal | null {
+  if (mayDisconnect(user, facts)) return null
+  if (facts.source === 'alerts') return keepsAlerts
+  return forbidden(
+    msg`This would disconnect ${facts.name} from a channel, which only an owner or security officer may do. For maintenance, silence the source instead.`,
+  )
+}
+
+/** A notification rule whose program has lost its channel could not report that. */
+export const alertRuleInUse = conflict(
+  msg`The built-in program "Holdfast alerts" posts in this channel. Remove its rule under Alerts > Notifications first.`,
+)
+
+/** Whether a manager of the channel may remove this member. */
+export const mayRemoveMember = (user: Holder, member: SourceFacts): boolean =>
+  member.source !== 'alerts' && mayDisconnect(user, member)
+
+export const stopsPosting = ({ kind }: { kind: ChannelKind }, role: MemberRole): boolean =>
+  kind === 'announcement' && role === 'member'
+
+/** Whether a manager of the channel may give this member a channel role. */
+export const mayGiveRole = (
+  user: Holder,
+  channel: { kind: ChannelKind },
+  member: SourceFacts,
+  role: MemberRole,
+): boolean => !stopsPosting(channel, role) || mayRemoveMember(user, member)
+
+/**
+ * A silence of equipment is maintenance: the channel sees it, it is limited in time, and open faults ring at its end. Alerts have their own
+ * mute, so a silence of them needs the same right.
+ */
+export const silenceRefusal = (user: Holder, { source }: SourceFacts): Refusal | null =>
+  source === 'alerts' && !controlsSource(user, source) ? keepsAlerts : null
+
+export const heartbeatRemedy = msg`A heartbeat alarm ends when its source sends again. Acknowledge it, start maintenance, or remove the heartbeat.`
+
+/** For cancelling an alarm, and for deleting its message, while the node itself observes its fault: a missing heartbeat or an alert. */
+export function dismissalRefusal(user: Holder, alarm: SourceFacts): Refusal | null {
+  if (mayDisconnect(user, alarm)) return null
+  if (alarm.source === 'alerts') return keepsAlerts
+  return forbidden(heartbeatRemedy)
+}
