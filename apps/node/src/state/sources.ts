@@ -60,9 +60,9 @@ export class SourceMarks {
     }
   }
 
-  /** For suspending a program, and for revoking its tokens. */
+  /** For suspending a program, and for revoking its tokens. Neither applies to a built-in program. */
   ofProgram(program: PersonRecord): SourceFacts {
-    return this.#mark([program], () => true)
+    return isBuiltIn(this.#state.directory, program.id) ? {} : this.#mark([program], () => true)
   }
 
   ofMember(channel: ChannelRecord, member: PersonRecord): SourceFacts {

@@ -133,6 +133,8 @@ export interface ChannelMember extends SourceFacts {
   /** A device, an outgoing webhook or a heartbeat that does not use this channel, until an owner or security officer adds it. */
   isUnassigned?: true
   isProgram?: true
+  /** It posts the node's alerts or escalations. */
+  isBuiltIn?: true
   isSuspended?: true
   /** The earliest time at which the membership can have begun. */
   joinedAt?: number

@@ -1,7 +1,8 @@
 'use client'
-/** The controls that start maintenance, for a channel's managers. */
 import { stateOfView } from '@holdfast/api/contract/alarm-state'
 import type { ChannelMembership } from '@holdfast/api/contract/channels'
+/** The controls that start maintenance, for a channel's managers. */
+import { silenceRefusal } from '@holdfast/api/contract/permissions/sources'
 import { t } from '@lingui/core/macro'
 import { WrenchIcon } from '@patternfly/react-icons/dist/esm/icons/wrench-icon'
 import { lazy } from 'react'
@@ -9,6 +10,7 @@ import { showDialog } from '../../../components/chat/dialogs.tsx'
 import { MenuItem } from '../../../components/chat/menu.tsx'
 import { useMembers } from '../../../live/channels/use-members.ts'
 import { usePerson } from '../../../live/people/people.ts'
+import { useUser } from '../../../session/use-permissions.ts'
 import type { AnyMessage } from '../../messaging/messages/queued.tsx'
 import { isEscalation } from '../card/fault.ts'
 import { useManagesAlarms } from '../policy/entry-points.tsx'
@@ -29,13 +31,19 @@ function useProgram(id: string | undefined) {
   return sender?.kind === 'person' ? undefined : sender
 }
 
+/** Escalations are never silenced, so a built-in sender is the alert program. */
+function useMaySilence(sender: { isBuiltIn?: boolean | undefined } | undefined): boolean {
+  return silenceRefusal(useUser(), { source: sender?.isBuiltIn ? 'alerts' : undefined }) === null
+}
+
 export const ChannelMaintenanceItem = ({ detail }: { detail: ChannelMembership }) =>
   useManagesAlarms(detail) && <Item channel={detail.id} />
 
 export function MessageMaintenanceItem({ entry: { channel, from, data } }: { entry: AnyMessage }) {
   const source = useProgram(from)
   const isManager = useManagesAlarms(useMembers(channel).detail)
-  if (!isManager || data?.escalates || !(source || data?.alarmKey)) return null
+  const maySilence = useMaySilence(source)
+  if (!isManager || !maySilence || data?.escalates || !(source || data?.alarmKey)) return null
   return <Item channel={channel} source={source} alarmKey={data?.alarmKey} />
 }
 
@@ -44,8 +52,10 @@ export function AlarmMaintenanceItem({ alarm }: { alarm: Alarm }) {
   const isActive = (stateOfView(alarm) !== 'ended' || alarm.canClear) && alarm.silencedUntil === undefined
   const canSilence = alarm.canManage && alarm.channelName !== null && !isEscalation(alarm)
   const source = useProgram(isActive && canSilence ? alarm.from : undefined)
+  const maySilence = useMaySilence(source)
   return (
-    source && (
+    source &&
+    maySilence && (
       <MenuItem onSelect={() => start({ channel, source, alarmKey })}>{t`Start maintenance`}</MenuItem>
     )
   )

@@ -2,6 +2,7 @@
 import { silenceLimits } from '@holdfast/api/contract/duty-limits'
 import { limits } from '@holdfast/api/contract/limits'
 import { lineSchema } from '@holdfast/api/contract/names'
+import { silenceRefusal } from '@holdfast/api/contract/permissions/sources'
 import { t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
 import * as z from 'zod'
@@ -16,6 +17,7 @@ import { HelpLink } from '../../../components/page/help-link.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { maintenanceHelp } from '../../../lib/help.ts'
 import { usePerform } from '../../../live/use-operation.ts'
+import { useUser } from '../../../session/use-permissions.ts'
 import { keyText, parseKeyText } from './key-text.ts'
 
 export interface MaintenanceTarget {
@@ -45,10 +47,15 @@ type DialogProps = MaintenanceTarget & { onClose: () => void }
 export function StartDialog(props: DialogProps) {
   const { data, error, isPending } = useQuery(trpc.channels.get.queryOptions({ id: props.channel }))
   const { source } = props
+  const user = useUser()
   // The node does not silence escalations.
   const programs =
     data?.members.filter(
-      ({ id, name, isProgram }) => isProgram && id !== source?.id && !name.startsWith('holdfast-alarms'),
+      (each) =>
+        each.isProgram &&
+        each.id !== source?.id &&
+        (!each.isBuiltIn || each.source === 'alerts') &&
+        silenceRefusal(user, each) === null,
     ) ?? []
   const sources = source ? [source, ...programs] : programs
   return <StartForm key={String(isPending && !source)} {...props} sources={sources} error={error} />

@@ -1,6 +1,7 @@
 'use client'
 import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import { isManager } from '@holdfast/api/contract/permissions/facts'
+import { mayRemoveMember } from '@holdfast/api/contract/permissions/sources'
 import { t } from '@lingui/core/macro'
 import { EllipsisVIcon } from '@patternfly/react-icons/dist/esm/icons/ellipsis-v-icon'
 import { UserMinusIcon } from '@patternfly/react-icons/dist/esm/icons/user-minus-icon'
@@ -12,7 +13,7 @@ import { Menu, MenuGroup, MenuItem } from '../../../components/chat/menu.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api } from '../../../lib/api.ts'
 import { failureOf } from '../../../lib/errors.ts'
-import { useSession } from '../../../session/use-session.ts'
+import { useUser } from '../../../session/use-permissions.ts'
 import type { Removal } from '../channels/channel-remove-member.tsx'
 import { type Member, roleChoices, roleWords } from '../channels/member-roles.ts'
 import { refreshChannels } from '../channels/refresh.ts'
@@ -27,8 +28,9 @@ export const askToRemove = (channel: ChannelMembership, removal: Removal): void 
 export function MemberMenu({ detail, member }: { detail: ChannelMembership; member: Member }) {
   const { id, displayName: name } = member
   const toasts = useToasts()
-  const isSelf = useSession().personId === id
-  const roles = roleChoices(detail, member)
+  const user = useUser()
+  const isSelf = user.id === id
+  const roles = roleChoices(user, detail, member)
   const choose = (role: Member['role']) => {
     if (role === member.role) return
     const save = () =>
@@ -61,7 +63,7 @@ export function MemberMenu({ detail, member }: { detail: ChannelMembership; memb
           </MenuItem>
         ))}
       </MenuGroup>
-      {member.via === null && !isSelf && (
+      {member.via === null && !isSelf && mayRemoveMember(user, member) && (
         <MenuItem
           icon={<UserMinusIcon />}
           onSelect={() => askToRemove(detail, { kind: 'members', id, name, isProgram: member.isProgram })}

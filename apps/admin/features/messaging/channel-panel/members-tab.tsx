@@ -2,6 +2,7 @@
 import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import { foldText } from '@holdfast/api/contract/name-match'
 import { addMembersRefusal, memberChangeRefusal } from '@holdfast/api/contract/permissions/channels'
+import { mayDisconnect } from '@holdfast/api/contract/permissions/sources'
 import { plural, t } from '@lingui/core/macro'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { UserPlusIcon } from '@patternfly/react-icons/dist/esm/icons/user-plus-icon'
@@ -16,7 +17,6 @@ import { isPaged, useMemberPage } from '../../../live/channels/member-pages.ts'
 import { AuthorDisc } from '../../../live/people/author.tsx'
 import { usePresence } from '../../../live/presence/use-presence.ts'
 import { useUser } from '../../../session/use-permissions.ts'
-import { useAllowed } from '../../../session/use-session.ts'
 import { AuthorName } from '../../identity/profile/author-name.tsx'
 import { managersFirst, roleTag } from '../channels/member-roles.ts'
 import { ActionRow } from './action-row.tsx'
@@ -42,7 +42,6 @@ const MemberPresence = ({ id }: { id: string }) => <PresenceDot state={usePresen
 export function MembersTab({ detail }: Pick<MembersProps, 'detail'>) {
   const user = useUser()
   const mayManage = memberChangeRefusal(user, detail) === null
-  const isStaff = useAllowed()('channels.update')
   const [text, setText] = useState('')
   const typed = text.trim().replace(/^@/, '')
   const wanted = foldText(typed)
@@ -93,13 +92,15 @@ export function MembersTab({ detail }: Pick<MembersProps, 'detail'>) {
               {member.isProgram && <small>{t`Equipment or program`}</small>}
               {member.isSuspended && <small>{t`Suspended`}</small>}
               {member.via !== null && <small>{t`Through the group ${{ group: member.via }}`}</small>}
+              {mayManage && member.source === 'equipment' && !mayDisconnect(user, member) && (
+                <small>{t`Only an owner or security officer can disconnect it.`}</small>
+              )}
               {member.isUnassigned && (
                 <small>{t`Does not use this channel until an owner or security officer adds it.`}</small>
               )}
             </div>
             {roleTag(member) && <Tag>{roleTag(member)}</Tag>}
-            {/* Removing or demoting equipment drops its alarms. */}
-            {mayManage && (isStaff || !member.isProgram) && <MemberMenu detail={detail} member={member} />}
+            {mayManage && <MemberMenu detail={detail} member={member} />}
           </li>
         ))}
       </ul>
@@ -115,10 +116,11 @@ export function MembersTab({ detail }: Pick<MembersProps, 'detail'>) {
 }
 
 function Groups({ detail, mayManage }: MembersProps) {
+  const user = useUser()
   return (
     <div className={css.groups}>
       <ul aria-label={t`Groups`} className={css.list}>
-        {detail.groups.map(({ id, name }) => (
+        {detail.groups.map(({ id, name, source }) => (
           <li key={id}>
             <span className={css.icon}>
               <UsersIcon />
@@ -126,7 +128,7 @@ function Groups({ detail, mayManage }: MembersProps) {
             <span className={css.text}>
               <bdi>{name}</bdi>
             </span>
-            {mayManage && (
+            {mayManage && mayDisconnect(user, { source }) && (
               <IconButton
                 label={t`Remove the group ${name}`}
                 icon={<TimesIcon />}

@@ -3,6 +3,7 @@
 import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import { memberRoles } from '@holdfast/api/contract/names'
 import { addMembersRefusal, memberChangeRefusal } from '@holdfast/api/contract/permissions/channels'
+import { mayDisconnect, mayGiveRole, mayRemoveMember } from '@holdfast/api/contract/permissions/sources'
 import { maySpeakForServices } from '@holdfast/api/contract/policy'
 import { ph, plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -106,9 +107,11 @@ export function ChannelMembers({ channel }: { channel: ChannelMembership }) {
             })
           }
         >
-          {memberRoles.map((role) => (
-            <FormSelectOption key={role} value={role} label={roleWords[role]} />
-          ))}
+          {memberRoles
+            .filter((role) => role === member.role || mayGiveRole(user, channel, member, role))
+            .map((role) => (
+              <FormSelectOption key={role} value={role} label={roleWords[role]} />
+            ))}
         </FormSelect>
       ),
     },
@@ -119,7 +122,8 @@ export function ChannelMembers({ channel }: { channel: ChannelMembership }) {
       modifier: 'fitContent',
       cell: (member) =>
         member.via === null &&
-        mayChange && (
+        mayChange &&
+        mayRemoveMember(user, member) && (
           <Button
             variant="plain"
             size="sm"
@@ -153,7 +157,7 @@ export function ChannelMembers({ channel }: { channel: ChannelMembership }) {
                 key={group.id}
                 color="blue"
                 textMaxWidth="12rem"
-                {...(mayChange
+                {...(mayChange && mayDisconnect(user, group)
                   ? {
                       onClose: () => setRemoving({ kind: 'groups', ...group }),
                       closeBtnAriaLabel: t`Remove the group ${{ name: group.name }}`,

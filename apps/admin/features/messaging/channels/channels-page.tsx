@@ -2,6 +2,7 @@
 
 import type { ChannelView } from '@holdfast/api/contract/channels'
 import { importRefusal, makeDefaultRefusal } from '@holdfast/api/contract/permissions/channels'
+import { mayDisconnect } from '@holdfast/api/contract/permissions/sources'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import {
@@ -38,6 +39,7 @@ import { useSelectedId } from '../../../lib/navigation/use-selected-id.ts'
 import { paths } from '../../../lib/paths.ts'
 import { kindTexts } from '../../../live/channels/channel-looks.tsx'
 import { detailInput } from '../../../live/channels/member-pages.ts'
+import { useUser } from '../../../session/use-permissions.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { TargetHistory } from '../../audit/log/target-history.tsx'
 import { ChannelArchive } from './channel-archive.tsx'
@@ -104,6 +106,7 @@ const columns: Column<ChannelView>[] = [
 
 export function ChannelsPage() {
   const may = useAllowed()
+  const user = useUser()
   const toasts = useToasts()
   const [selectedId, select] = useSelectedId()
   const [withArchived, setWithArchived] = useState(false)
@@ -140,7 +143,7 @@ export function ChannelsPage() {
     ...(may('channels.setDefault') && (row.isDefault || makeDefaultRefusal(row) === null)
       ? [{ title: row.isDefault ? t`Remove default…` : t`Make default…`, onClick: () => setDefaulting(row) }]
       : []),
-    ...(may('channels.archive') && !row.archived
+    ...(may('channels.archive') && !row.archived && mayDisconnect(user, row)
       ? [{ title: t`Archive…`, onClick: () => setArchiving(row) }]
       : []),
     ...(may('messages.export') && row.joined
@@ -246,7 +249,7 @@ export function ChannelsPage() {
           openKey={selectedId}
           actions={act}
           bulk={{
-            actions: channelActions.filter(({ key }) => may(key)),
+            actions: channelActions(user).filter(({ key }) => may(key)),
             nameOf: (row) => row.title,
             filters: wanted,
             loadPage,

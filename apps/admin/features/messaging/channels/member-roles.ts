@@ -1,5 +1,7 @@
 import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import { memberRoles } from '@holdfast/api/contract/names'
+import type { User } from '@holdfast/api/contract/permissions/facts'
+import { mayGiveRole } from '@holdfast/api/contract/permissions/sources'
 import { t } from '@lingui/core/macro'
 
 export type Member = ChannelMembership['members'][number]
@@ -20,5 +22,9 @@ export const managersFirst = (a: Member, b: Member): number =>
 export const roleTag = ({ role }: Member): string | null => (role === 'member' ? null : roleWords[role])
 
 /** A poster differs from a member only in an announcement channel. */
-export const roleChoices = ({ kind }: ChannelMembership, member: Member): Member['role'][] =>
-  memberRoles.filter((role) => role !== 'poster' || kind === 'announcement' || role === member.role)
+export const roleChoices = (user: User, channel: ChannelMembership, member: Member): Member['role'][] =>
+  memberRoles.filter(
+    (role) =>
+      role === member.role ||
+      ((role !== 'poster' || channel.kind === 'announcement') && mayGiveRole(user, channel, member, role)),
+  )

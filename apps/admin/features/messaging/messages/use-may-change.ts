@@ -1,5 +1,6 @@
 'use client'
 import { isAccessNotice, messageChangeRefusal } from '@holdfast/api/contract/permissions/messages'
+import { dismissalRefusal } from '@holdfast/api/contract/permissions/sources'
 import { useLive } from '../../../live/use-messaging.tsx'
 import { joinedChannel, useUser } from '../../../session/use-permissions.ts'
 import { useAlarms } from '../../alarms/store/use-alarms.ts'
@@ -18,8 +19,14 @@ export function useMayChange(action: 'edit' | 'delete', message: AnyMessage): bo
     isAccessNotice: isAccessNotice(message),
     isClosedEscalation,
   }
+  const source = useAlarms((_, store) => store?.of(message)?.source)
+  const isKept = dismissalRefusal(user, { source }) !== null
   return useLive((state) => {
     const channel = state.channels.get(message.channel)
-    return channel !== undefined && messageChangeRefusal(action, user, joinedChannel(channel), facts) === null
+    return (
+      channel !== undefined &&
+      !isKept &&
+      messageChangeRefusal(action, user, joinedChannel(channel), facts) === null
+    )
   })
 }

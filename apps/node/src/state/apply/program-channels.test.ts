@@ -5,6 +5,7 @@ import { systemActor } from '../commands.ts'
 import { idOf, owner, TestMachine } from '../machine-fixture.ts'
 import { assignedChannels } from '../program-channels.ts'
 
+const worded = (findings) => [...findings].map((each) => ({ ...each, message: inEnglish(each.message) }))
 const done = { value: null }
 const as = (n, name) => ({ id: idOf('p', n), name, remote: '' })
 const [anna, ben, cara, otto, hedy] = [
@@ -84,9 +85,7 @@ test('only owners and security officers assign a channel, whichever way the prog
   site.create('grouped', hedy, { groups: [idOf('g', 5)] })
   site.add(lounge, [anna.id])
   expect(site.assigned()).toEqual(['channel1'])
-  expect(
-    [...unassignedChannels(site.directory)].map((each) => ({ ...each, message: inEnglish(each.message) })),
-  ).toEqual([
+  expect(worded(unassignedChannels(site.directory))).toEqual([
     {
       level: 'warning',
       code: 'program-unassigned:panel',
@@ -138,7 +137,7 @@ test('the update keeps the channels that staff gave to a program, and reports th
   site.run('channel.reviewMemberships', {}, systemActor)
   expect(site.assigned()).toEqual(['channel1', 'former', 'gate', 'staff', 'yard'])
   const message = expect.stringContaining(': panel with anna, panel in lounge, panel in trap.')
-  expect([...reviewFindings(site.directory, 5000)]).toEqual([
+  expect(worded(reviewFindings(site.directory, 5000))).toEqual([
     { level: 'warning', code: 'subscriptions-closed', message },
   ])
   expect([...reviewFindings(site.directory, 31 * 86_400_000)]).toEqual([])
@@ -198,7 +197,7 @@ test('the update ties earlier channel roles to their group, and reports those th
     'manager',
     'manager',
   ])
-  expect([...reviewFindings(site.directory, 5000)]).toEqual([
+  expect(worded(reviewFindings(site.directory, 5000))).toEqual([
     { level: 'warning', code: 'group-leftovers', message: expect.stringContaining(': ben in cases.') },
   ])
 })

@@ -215,21 +215,26 @@ describe('disconnecting a source', () => {
     expect(sequenceFault(site.db)).toBeNull()
   })
 
-  test('equipment without a channel raises an alert, until it is resumed or revoked', () => {
-    using site = new SourceSite()
-    const fire = site.channel('fire')
-    const panel = site.program('panel', [fire], device)
-    const alerts = () => [...unassignedChannels(site.directory)].map(({ level, code }) => `${level} ${code}`)
-    for (const archived of [true, false]) {
-      site.run('channel.archive', { id: fire, archived }, archived ? owner : operator)
-      expect(alerts()).toEqual(archived ? ['alert program-unassigned:panel'] : [])
-    }
-    expect(site.notices(fire)).toEqual([disconnected, 'Connected panel to this channel.'])
-    site.run('channel.removeMembers', { id: fire, members: [panel], groups: [], byRole: true })
-    expect(alerts()).toEqual(['alert program-unassigned:panel'])
-    site.run('token.revoke', { program: panel }, helpdesk)
-    expect(alerts()).toEqual([])
-  })
+  test.each([device, {}])(
+    'equipment or a heartbeat without a channel raises an alert, until it has one or is revoked: %o',
+    (fields) => {
+      using site = new SourceSite()
+      const fire = site.channel('fire')
+      const panel = site.program('panel', [fire], fields)
+      if (fields !== device) withHeartbeat(site, panel)
+      const alerts = () =>
+        [...unassignedChannels(site.directory)].map(({ level, code }) => `${level} ${code}`)
+      for (const archived of [true, false]) {
+        site.run('channel.archive', { id: fire, archived }, archived ? owner : operator)
+        expect(alerts()).toEqual(archived ? ['alert program-unassigned:panel'] : [])
+      }
+      expect(site.notices(fire)).toEqual([disconnected, 'Connected panel to this channel.'])
+      site.run('channel.removeMembers', { id: fire, members: [panel], groups: [], byRole: true })
+      expect(alerts()).toEqual(['alert program-unassigned:panel'])
+      site.run('token.revoke', { program: panel }, helpdesk)
+      expect(alerts()).toEqual([])
+    },
+  )
 })
 
 describe('subscribing to a source', () => {

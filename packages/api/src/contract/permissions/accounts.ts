@@ -1,4 +1,5 @@
 /** Who may change somebody's account or decide about their devices, if the policy table admits the action. */
+
 import { msg } from '../node-text.ts'
 import {
   allowed,
@@ -10,6 +11,7 @@ import {
 } from '../policy.ts'
 import { isActive, type User } from './facts.ts'
 import { conflict, forbidden, type Refusal } from './refusal.ts'
+import { disconnectRefusal, type SourceFacts } from './sources.ts'
 
 /** The account that is acted on. */
 export interface Account {
@@ -18,7 +20,7 @@ export interface Account {
   role: Role
 }
 
-export interface AccountFacts extends Account {
+export interface AccountFacts extends Account, SourceFacts {
   kind: 'person' | 'service'
   status: 'active' | 'suspended' | 'erased'
   isProgram: boolean
@@ -91,12 +93,13 @@ const rules: Record<AccountAction, AccountRule> = {
     rankRefusal(user, account) ??
     (user.id === account.id ? forbidden(msg`Remove your own second factors under My account.`) : null) ??
     (account.factors.length === 0 ? conflict(msg`${account.name} has no second factor.`) : null),
-  endSessions: ownOrRank,
+  endSessions: (user, account) => ownOrRank(user, account) ?? disconnectRefusal(user, account),
   unlock: rankRefusal,
   suspend: (user, account) =>
     rankRefusal(user, account) ??
     (account.status === 'active' ? null : conflict(msg`${account.name} is already suspended.`)) ??
-    builtInRefusal(account),
+    builtInRefusal(account) ??
+    disconnectRefusal(user, account),
   resume: (user, account) =>
     rankRefusal(user, account) ??
     (account.status === 'suspended' ? null : conflict(msg`${account.name} is not suspended.`)),

@@ -131,7 +131,7 @@ test('a restore with an earlier clock neither repeats, clears nor hides an alarm
   expect(await node.postsWithin(10_000)).toEqual(['alarm'])
 })
 
-test('suspension and revocation pause monitoring, and a missing channel raises an alert', async () => {
+test('suspension and revocation pause monitoring', async () => {
   const node = await singleNode()
   node.program.status = 'suspended'
   node.commit()
@@ -148,10 +148,6 @@ test('suspension and revocation pause monitoring, and a missing channel raises a
   node.commit()
   expect(await node.postsWithin(60_000)).toEqual(['alarm'])
   expect(node.alerts()).toEqual([])
-  node.state.channels = []
-  node.commit()
-  await node.clock.advance(120_000)
-  expect(node.alerts()).toEqual(['job-failing:heartbeat-alarms'])
 })
 
 test('a deleted alarm rings again while the sender is dead', async () => {

@@ -1,6 +1,8 @@
 /** A channel's members for the API: all, or a selection. */
+
 import type { ChannelMember } from '@holdfast/api/contract/channels'
 import { foldText } from '@holdfast/api/contract/name-match'
+import { isBuiltInSender } from '../../../state/built-in-programs.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { nameOrder } from '../../../state/directory-indexes.ts'
 import { isUnassigned } from '../../../state/program-channels.ts'
@@ -59,6 +61,7 @@ export function memberViews(
       ...(isUnassigned(directory, person, channel) && { isUnassigned: true as const }),
       ...views.sources.ofMember(channel, person),
       ...(person.kind !== 'person' && { isProgram: true as const }),
+      ...(person.can !== null && isBuiltInSender(directory, person.id) && { isBuiltIn: true as const }),
       ...(person.status === 'suspended' && { isSuspended: true as const }),
       joinedAt: joinTimes.get(person.id) ?? 0,
       delivered: receipts[index]?.delivered ?? 0,

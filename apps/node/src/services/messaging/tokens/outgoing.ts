@@ -183,6 +183,8 @@ export class Outgoing implements Part {
         if (after > delivered) marks.mark(no, program.no, after, 0)
         if (channel.head <= after) break
         const { text, head } = await conversations.page(program.no, channelId, { after, limit: pageEntries })
+        // The next poll tries again, instead of spinning while the page is behind the directory.
+        if (head <= after) break
         const entries = JSON.parse(`[${text}]`) as Entry[]
         for (const entry of entries) {
           signal.throwIfAborted()
