@@ -169,7 +169,7 @@ test('an owner adds a device with an alarm rule, and removes the rule', async ({
   await dialog.getByLabel('Allowed addresses').fill('127.0.0.9')
   await dialog.getByLabel('Acknowledgement deadline').fill('1.5')
   await dialog.getByRole('button', { name: 'Create token' }).click()
-  await expect(dialog.getByText('Enter a whole number')).toBeVisible()
+  await expect(dialog.getByText('Enter a duration from')).toBeVisible()
   await dialog.getByLabel('Acknowledgement deadline').fill('10')
   await dialog.getByLabel('Applies to').selectOption('Only urgent alarms')
   await expectAccessible(page)

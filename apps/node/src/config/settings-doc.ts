@@ -61,7 +61,8 @@ Generated from \`apps/node/src/config/config.ts\` by \`npm run docs\`. Edit the 
 
 Settings come from these sources, in increasing order of precedence: the default, the file \`${settingsFileName}\` in the data folder
 (one JSON object with any setting except \`dataDir\`), an environment variable, and a flag of \`holdfast serve\`. In variables and flags,
-separate list items with commas. If a setting is invalid or unknown, the node does not start and prints an error that names it.
+separate list items with commas. A setting whose name ends in a unit also takes a [duration](time-values.md#durations), such as 30s.
+If a setting is invalid or unknown, the node does not start and prints an error that names it.
 
 Secrets are never setting values. They are read from files, which a setting names or which are passed by systemd's \`LoadCredential=\`.
 Facility-wide settings, such as retention and device approval, are set in the admin UI or with \`holdfast settings\`.

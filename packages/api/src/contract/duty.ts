@@ -233,6 +233,11 @@ export interface DutyPreview extends Pick<DutyPlanView, 'version' | 'notes' | 't
   gap: { from: number; until: number | null } | null
 }
 
+export interface UpdatedDutyRole extends DutyRoleView, HasTexts {
+  /** Only for shifts that are probably not meant as they are read, such as 09:00-05:00. */
+  shiftWarnings?: string[]
+}
+
 export interface DutyOverrideResult extends HasTexts {
   id: string
   from: number
@@ -255,7 +260,7 @@ export interface DutyApi {
   /** For those who may make the change. */
   preview(query: DutyPreviewQuery, caller: Caller): Promise<DutyPreview>
   create(value: DutyCreate, caller: Caller): Promise<DutyRoleView>
-  update(value: DutyUpdate, caller: Caller): Promise<DutyRoleView>
+  update(value: DutyUpdate, caller: Caller): Promise<UpdatedDutyRole>
   remove(value: { role: string }, caller: Caller): Promise<void>
   /** Members who are not managers can add and remove only overrides that name themselves alone. */
   addOverride(value: DutyOverrideInput, caller: Caller): Promise<DutyOverrideResult>

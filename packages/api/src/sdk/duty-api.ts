@@ -16,6 +16,8 @@ export interface DutyRole {
   /** Null: the account is not in the role's channel. */
   channel: { id: string; name: string } | null
   timeZone: string
+  /** Only for an ambiguous time zone, such as EST: how it is read, and the alternative. */
+  timeZoneWarning?: string
   /** The current holders. */
   people: string[]
   source: 'plan' | 'override' | 'taken'

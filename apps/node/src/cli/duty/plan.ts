@@ -16,7 +16,7 @@ import { integer, names, oneOf } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { note, print, printExact, printJson } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
-import { date, durationIn } from '../time-arguments.ts'
+import { date, durationIn, warn } from '../time-arguments.ts'
 import { findRole, roleCommand } from './common.ts'
 import { calendarLines, holdersText, noteWarnings, planLines, wallTime } from './duty-text.ts'
 import { readPlanFile, refuseTable } from './plan-file.ts'
@@ -177,7 +177,10 @@ async function changePlan(api: Api, role: DutyRoleView, flags: PlanFlags): Promi
   }
   if (preview && flags.dryRun) return printDryRun(preview, role, flags)
   const saved = await api.duty.update.mutate(change)
-  if (flags.json) return printJson(saved)
+  if (flags.json) {
+    for (const warning of saved.shiftWarnings ?? []) warn(warning)
+    return printJson(saved)
+  }
   print(`${flags.clear ? 'Cleared' : 'Saved'} the plan of ${saved.name}. On duty now: ${holdersText(saved)}.`)
   // Scripts read standard output.
   if (preview) for (const line of [...previewLines(preview, role), ...preview.notes]) note(line)

@@ -10,6 +10,7 @@ import type {
   DutyPreviewQuery,
   DutyRoleView,
   DutyUpdate,
+  UpdatedDutyRole,
 } from '@holdfast/api/contract/duty'
 import type { OwnDuty, OwnShiftsQuery } from '@holdfast/api/contract/duty-shifts'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -104,7 +105,7 @@ export class DutyService implements Part, DutyApi {
     return this.#views.role(this.#role(role.id), this.#me(caller))
   }
 
-  async update({ version, name, ...input }: DutyUpdate, caller: Caller): Promise<DutyRoleView> {
+  async update({ version, name, ...input }: DutyUpdate, caller: Caller): Promise<UpdatedDutyRole> {
     const role = this.#role(input.role)
     const { changes, problems } = this.#planner.changes(role, input, caller.personId)
     if (problems.length > 0) {
@@ -121,7 +122,12 @@ export class DutyService implements Part, DutyApi {
       version,
       changes: { ...(name && { name, handle: handleOf(name) }), ...changes },
     })
-    return this.#views.role(this.#role(role.id), this.#me(caller))
+    const saved = this.#role(role.id)
+    const shiftWarnings = this.#planner.shiftWarnings(saved)
+    return {
+      ...this.#views.role(saved, this.#me(caller)),
+      ...(shiftWarnings.length > 0 && withTexts({ shiftWarnings })),
+    }
   }
 
   async remove({ role }: { role: string }, caller: Caller): Promise<void> {

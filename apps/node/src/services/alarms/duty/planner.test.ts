@@ -185,3 +185,16 @@ test('a cluster with a node of 0.4.0 refuses cycles, covers and intended gaps', 
   const shifts = [{ days: ['mon'], from: '06:00', to: '18:00', people: ['anna'] }]
   expect((await call('update', { shifts })).people).toEqual(['anna'])
 })
+
+test('an ambiguous zone, shift or time keeps its meaning, and gets a warning', async () => {
+  const { call, save } = await planning()
+  const saved = await save([row('09:00', '05:00', 'crew-a')], { timeZone: 'EST' })
+  expect(saved).toMatchObject({ timeZone: 'EST', shiftWarnings: [expect.stringContaining('09:00-17:00')] })
+  expect((await call('calendar', { days: 1 })).role.timeZoneWarning).toContain('America/New_York')
+  expect((await call('plan')).notes).toEqual(saved.shiftWarnings)
+  expect(await call('addOverride', { people: [cara], until: '4.7.2027' })).toMatchObject({
+    until: Date.parse('2027-07-04T05:00Z'),
+    timeWarnings: ['The override ends at 00:00 on 2027-07-04. To include that day, end it on 2027-07-05.'],
+  })
+  expect(await call('update', { timeZone: 'America/New_York' })).not.toHaveProperty('timeZoneWarning')
+})

@@ -12,7 +12,7 @@ import { dutyLimits } from '@holdfast/api/contract/duty-limits'
 import { shiftWarnings } from '@holdfast/api/contract/duty-shift-warnings'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { features } from '@holdfast/api/contract/features'
-import { msg, type NodeText } from '@holdfast/api/contract/node-text'
+import { inEnglish, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { withTexts } from '@holdfast/api/contract/text-fields'
 import { canHold } from '../../../state/duty/admit.ts'
 import { admitUpdate, demandHolders, demandPlanner } from '../../../state/duty/planning.ts'
@@ -152,6 +152,15 @@ export class Planner {
     return { from, until, people, replaces, warnings }
   }
 
+  shiftWarnings({ shifts, cycle }: DutyRole): NodeText[] {
+    const nameOf = (id: string) => this.#o.directory.people.get(id)?.name ?? id
+    const warnings = [
+      ...shifts.flatMap((shift) => shiftWarnings({ ...shift, people: shift.people.map(nameOf) })),
+      ...(cycle?.rows.flatMap((row) => hoursWarning(row) ?? []) ?? []),
+    ]
+    return [...new Map(warnings.map((each) => [inEnglish(each), each])).values()]
+  }
+
   #idOf(reference: string): string {
     const person = this.#o.directory.findPerson(reference)
     if (person === undefined) throw new HoldfastError('not-found', msg`There is no person ${reference}.`)
@@ -172,7 +181,6 @@ export class Planner {
       .filter(({ members }) => members.size === 0)
       .map(({ name }) => name)
       .join(', ')
-    const nameOf = (id: string) => directory.people.get(id)?.name ?? id
     const isRemoved = (id: string) => !directory.groups.has(id) && !directory.people.has(id)
     const isNewKind = role.cycle !== undefined || withoutCovers(role) !== role
     const sites = [...directory.edges.values()]
@@ -185,8 +193,7 @@ export class Planner {
       ids.some(isRemoved) && msg`The plan names a group that has been removed.`,
       sites &&
         msg`These sites ring the whole channel until they have version ${features.dutyCycles}: ${sites}.`,
-      ...role.shifts.flatMap((shift) => shiftWarnings({ ...shift, people: shift.people.map(nameOf) })),
-      ...(role.cycle?.rows.map(hoursWarning) ?? []),
+      ...this.shiftWarnings(role),
     ].flatMap((note) => note || [])
   }
 }
