@@ -167,7 +167,7 @@ test('an owner adds a device with an alarm rule, and removes the rule', async ({
   await dialog.getByLabel('Post as a device').check()
   await dialog.getByLabel('power', { exact: true }).check()
   await dialog.getByLabel('Allowed addresses').fill('127.0.0.9')
-  await dialog.getByLabel('Acknowledgement deadline').fill('1.5')
+  await dialog.getByLabel('Acknowledgement deadline').fill('0')
   await dialog.getByRole('button', { name: 'Create token' }).click()
   await expect(dialog.getByText('Enter a duration from')).toBeVisible()
   await dialog.getByLabel('Acknowledgement deadline').fill('10')

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest'
-import { characters, lastMoment, moment, names } from './arguments.ts'
+import { characters, names } from './arguments.ts'
 import { edgeCommand } from './edge/edge.ts'
 import { tokenCommand } from './people/token.ts'
+import { lastMoment, moment } from './time-arguments.ts'
 import { updateCommand } from './update/update.ts'
 
 test('text is taken within its bounds, and refused with them', () => {

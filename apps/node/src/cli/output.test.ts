@@ -2,9 +2,10 @@ import { spawnSync } from 'node:child_process'
 import { printable } from '@holdfast/api/contract/printable'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { moment, sequence } from './arguments.ts'
+import { sequence } from './arguments.ts'
 import { colons } from './node/discover.ts'
 import { age, count, facts, forTerminal, jsonText, table } from './output.ts'
+import { moment } from './time-arguments.ts'
 
 test('columns are aligned, by what a terminal shows and not by characters', () => {
   const rows = [
@@ -91,7 +92,7 @@ test('arguments are taken as people write them, and refused with a reason', () =
   const twoHoursAgo = moment('2h')
   expect(Date.now() - twoHoursAgo).toBeGreaterThanOrEqual(2 * 3_600_000)
   expect(new Date(moment('2026-03-01')).getHours()).toBe(0)
-  for (const bad of ['yesterday', '2026-13-01', '5']) expect(() => moment(bad), bad).toThrow(/date/)
+  for (const bad of ['soon', '2026-13-01', '5']) expect(() => moment(bad), bad).toThrow(/date/)
 })
 
 test('a fingerprint that was discovered reads as the one on the console', () => {

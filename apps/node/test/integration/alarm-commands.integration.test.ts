@@ -61,7 +61,7 @@ test('send, ack, acks and alarms', async () => {
   await asSender('send', channel, 'Over', '--alarm-key', 'drill', '--all-clear')
   expect(await asAnn.json('alarms', channel)).toEqual([])
   expect(await asAnn('alarms', '--all')).toContain('cleared')
-  await expect(asSender('send', channel, 'x', '--require-ack', '10')).rejects.toThrow('such as 30s')
+  await expect(asSender('send', channel, 'x', '--require-ack', '10')).rejects.toThrow('such as 10m')
 })
 
 test('the 4 states and shelving', async () => {

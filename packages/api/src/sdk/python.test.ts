@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { promisify } from 'node:util'
 import { expect, onTestFinished, test } from 'vitest'
 import { WebSocketServer } from 'ws'
+import { parseDeadline } from '../contract/duration.ts'
 
 /** What a program prints that is given the address of a server which stands in for a node. */
 async function run(source: string, server: Server): Promise<string> {
@@ -71,4 +72,31 @@ test('regression: a program in Python gets the entry that came together with its
       socket.send(JSON.stringify(frame))
   })
   expect(await run(listener, server)).toBe('5\n6\n')
+})
+
+test('Python reads durations as the contract does', async () => {
+  const valid = [
+    '30s',
+    '1w',
+    ' 2 H ',
+    '10 min',
+    '1h30m',
+    '1 hour 30 mins',
+    '1.5h',
+    '1,5 h',
+    '90 seconds',
+    '2500ms',
+  ]
+  const texts = [...valid, '', '10', '0s', '8d', '1M', '1 month', '1,500s', '1h30', '1s'.repeat(33)]
+  const source = `
+import json, sys; sys.path.insert(0, sys.argv[2])
+from holdfast import Refused, _duration_ms
+def read(text):
+    try: return _duration_ms(text, 7)
+    except Refused: return None
+print(json.dumps([read(text) for text in ${JSON.stringify(texts)}]))
+`
+  expect(JSON.parse(await run(source, createServer()))).toEqual(
+    texts.map((text) => (valid.includes(text) ? parseDeadline(text) : null)),
+  )
 })
