@@ -146,7 +146,11 @@ export function durationTranslator(locale: string): (text: string) => string {
       new Intl.NumberFormat(locale).formatToParts(1_000_000.5).find(({ type }) => type === kind)?.value ?? '',
     )
   const [group, decimal] = [separatorOf('group'), separatorOf('decimal')]
-  const grouped = new RegExp(String.raw`(?<![\d.,])[1-9]\d{0,2}(?:[${group}]\d{3})+(?!\d)`, 'g')
+  // In India, the groups before the last have 2 digits.
+  const grouped = new RegExp(
+    String.raw`(?<![\d.,])[1-9]\d{0,2}(?:[${group}]\d{2,3})*[${group}]\d{3}(?!\d)`,
+    'g',
+  )
   return (text) =>
     plain(text)
       .replace(grouped, (number) => number.replaceAll(group, ''))
