@@ -12,11 +12,13 @@ export async function readAlarmReport(reader: Reader, call: Call): Promise<strin
   const isReadable = (message: Message): boolean => inHistory(model, credential.id, message)
   let text = ''
   for (const name of [undefined, ...new Set(alarms.map(({ channel }) => channel))]) {
-    const answer = await call(reader, 'alarms.report', { channel: name && facility.id(name), days: 2 })
+    const answer = await call(reader, 'alarms.report', { channel: name && facility.id(name), days: 7 })
     const asked = alarms.filter(({ channel }) => name === undefined || channel === name)
     const readable = asked.filter(isReadable)
+    // A deleted alarm still counts.
+    const counted = asked.filter((each) => isReadable({ ...each, isDeleted: false }))
     // An excess could be any of the unreadable alarms.
-    const revealed = countIn(answer) > readable.length ? asked : readable.slice(0, countIn(answer))
+    const revealed = countIn(answer) > counted.length ? asked : readable.slice(0, countIn(answer))
     text += `${answer} ${revealed.map(currentMarker).join(' ')}`
   }
   return text

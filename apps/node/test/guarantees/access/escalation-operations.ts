@@ -58,7 +58,7 @@ export async function raise(
 }
 
 /** The step's target gets a copy, also from outside the channel. */
-async function escalate(f: Facility): Promise<{ alarm: Message; line: string }> {
+async function escalate(f: Facility, change?: (alarm: Message) => Promise<string>): Promise<string> {
   const channel = f.random.pick(namedChannels(f))
   const name = outsider(f, channel)
   await cancelAlarms(f, Infinity)
@@ -69,9 +69,11 @@ async function escalate(f: Facility): Promise<{ alarm: Message; line: string }> 
     f.violations.push(`missing: a notice in ${channel.name} that its alarms escalate to ${name}`)
   const alarm = await raise(f, channel)
   await escalatedTo(f, name, alarm)
-  await setSteps(f, staff.owner, channel, [])
   f.onWritten()
-  return { alarm, line: `the alarm ${alarm.markers[0]} in ${channel.name} escalates to ${name}` }
+  const line = `the alarm ${alarm.markers[0]} in ${channel.name} escalates to ${name}`
+  const changed = await change?.(alarm)
+  await setSteps(f, staff.owner, channel, [])
+  return changed ? `${line}, and is ${changed}` : line
 }
 
 /** A paused step sends nothing to wait for, so this waits until it is overdue. Staff are alerted. */
@@ -88,22 +90,22 @@ async function raiseAtPausedStep(f: Facility, channel: Channel): Promise<string>
 }
 
 export const escalationOperations = {
-  escalation: async (f) => (await escalate(f)).line,
+  escalation: (f) => escalate(f),
 
-  async correctEscalated(f) {
-    const { alarm, line } = await escalate(f)
-    const marker = f.newMarker()
-    await performAs(f, staff.owner, alarm.channel, { t: 'edit', seq: alarm.seq, body: textOf(marker) })
-    alarm.markers.push(marker)
-    return `${line}, and is corrected to ${marker}`
-  },
+  correctEscalated: (f) =>
+    escalate(f, async ({ channel, seq, markers }) => {
+      const marker = f.newMarker()
+      await performAs(f, staff.owner, channel, { t: 'edit', seq, body: textOf(marker) })
+      markers.push(marker)
+      return `corrected to ${marker}`
+    }),
 
-  async deleteEscalated(f) {
-    const { alarm, line } = await escalate(f)
-    await performAs(f, staff.owner, alarm.channel, { t: 'delete', seq: alarm.seq })
-    deleteMessage(f.model, alarm)
-    return `${line}, and is deleted`
-  },
+  deleteEscalated: (f) =>
+    escalate(f, async (alarm) => {
+      await performAs(f, staff.owner, alarm.channel, { t: 'delete', seq: alarm.seq })
+      deleteMessage(f.model, alarm)
+      return 'deleted'
+    }),
 
   /** The target is an announcement channel, in which the step's author may post at first. */
   async demotedAuthor(f) {

@@ -101,7 +101,9 @@ export async function expireChannels(f: Facility): Promise<string> {
 }
 
 export async function expireDirectConversations(f: Facility): Promise<string> {
-  await f.as(staff.owner).settings.update.mutate({ defaultRetentionDays: 1, directRetention: true })
+  const { settings } = f.as(staff.owner)
+  const { version } = await settings.get.query()
+  await settings.update.mutate({ version, defaultRetentionDays: 1, directRetention: true })
   return letExpire(
     f,
     [...f.model.channels.values()].filter(({ kind }) => kind === 'direct'),
