@@ -2,6 +2,7 @@
 
 import { cutLink } from '../../edge-harness.ts'
 import { eventually, testPassword } from '../../harness.ts'
+import { settled } from '../../settled.ts'
 import { escalatedTo, raise } from './escalation-operations.ts'
 import { deviceChannel, type Facility, staff } from './facility.ts'
 import { cancelAlarms, textOf } from './message-operations.ts'
@@ -35,6 +36,8 @@ export async function rejectQueuedMessage(f: Facility): Promise<string> {
   )
   client.terminate()
   f.edge.line.repair()
+  // The site shows a queued message until the core has rejected it.
+  await settled(f.core, f.edge.node)
   f.model.undelivered.push({ channel: name, sender, markers: [marker] })
   return `${marker} of ${sender} does not reach ${name}`
 }
