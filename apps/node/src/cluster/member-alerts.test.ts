@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { msg } from '@holdfast/api/contract/node-text'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Authority } from '../data/authority.ts'
 import { Alerts } from '../platform/alerts.ts'
@@ -25,7 +26,7 @@ test('regression: a node that the cluster went on without is not told to throw a
     return alerts.list().map(({ message }) => message)
   }
   expect(await told()).toEqual([expect.stringContaining('join it again with its existing data folder')])
-  alerts.raise('alert', 'quorum', 'The node has just started.')
+  alerts.raise('alert', 'quorum', msg`The node has just started.`)
   holds.reason = 'The cluster was recovered without this node.'
   expect(await told()).toEqual([])
   writeFileSync(join(folder.path, 'unreturned.jsonl'), '{}\n')

@@ -7,6 +7,7 @@ import { unreturnedFile } from '../edge/link/protocol.ts'
 import { remedyOf } from '../log/etcd/etcd-remedy.ts'
 import type { AlertCode } from '../platform/alert-codes.ts'
 import { Job } from '../platform/jobs/job.ts'
+import { asNodeText } from '../platform/texts.ts'
 import type { ClusterNode } from './cluster-node.ts'
 
 const lookMs = 1000
@@ -54,7 +55,7 @@ export class MemberAlerts implements Part {
     )
     // The reason may be another one than when it began.
     if (isTold) alerts.clear('quorum')
-    else if (!log.writable && log.reason !== null) alerts.raise('alert', 'quorum', log.reason)
+    else if (!log.writable && log.reason !== null) alerts.raise('alert', 'quorum', asNodeText(log.reason))
   }
 
   #say(code: AlertCode, message: NodeText | null): void {

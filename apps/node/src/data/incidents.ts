@@ -44,7 +44,7 @@ type Incident = z.infer<typeof incidentSchema>
 export interface IncidentReport extends Pick<Alert, 'level'> {
   code: AlertCode
   /** A function receives the number of occurrences since the alert was raised. */
-  message: string | NodeText | ((count: number) => string | NodeText)
+  message: NodeText | ((count: number) => NodeText)
   keepMs: number
   /** The number of occurrences that this report adds. Default: 1. */
   added?: number

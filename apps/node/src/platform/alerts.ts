@@ -17,7 +17,7 @@ export class Alerts {
    * @param code names the condition; raising it again changes its text and keeps its time
    * @param since of an alert that began before this process
    */
-  raise(level: Alert['level'], code: AlertCode, message: string | NodeText, since?: number): void {
+  raise(level: Alert['level'], code: AlertCode, message: NodeText, since?: number): void {
     this.standing.set(code, {
       level,
       code,
@@ -40,7 +40,7 @@ export class Alerts {
 export interface Finding {
   level: Alert['level']
   code: AlertCode
-  message: string | NodeText
+  message: NodeText
   since?: number
 }
 

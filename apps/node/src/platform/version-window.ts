@@ -1,4 +1,5 @@
 /** The versions that may run in one facility: docs/operating/update.md, "Mixed versions". The newer node enforces the rule. */
+import { inEnglish, joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Alerts } from './alerts.ts'
 import type { Logger } from './logger.ts'
 import { compareVersions, isVersion, majorVersion, minorVersion } from './versions.ts'
@@ -20,10 +21,12 @@ export const isTooOld = (version: string, newer: string): boolean =>
   isVersion(version) && isVersion(newer) && compareVersions(version, oldestCompatible(newer)) < 0
 
 /** @returns the refusal, which names the update to make; null if the node may run beside the newer version */
-export function whyTooOld({ name, version }: NodeVersion, newer: string): string | null {
+export function whyTooOld({ name, version }: NodeVersion, newer: string): NodeText | null {
   if (!isTooOld(version, newer)) return null
-  const subject = name === null ? 'The core' : `The node ${name}`
-  return `${subject} runs version ${version}, which is too old to work with ${newer}. Update it to ${oldestCompatible(newer)} or later first.`
+  const oldest = oldestCompatible(newer)
+  return name === null
+    ? msg`The core runs version ${version}, which is too old to work with ${newer}. Update it to ${oldest} or later first.`
+    : msg`The node ${name} runs version ${version}, which is too old to work with ${newer}. Update it to ${oldest} or later first.`
 }
 
 /** Checks the nodes that this one meets, and reports the refused ones in the log and in an alert. */
@@ -32,7 +35,7 @@ export class VersionGuard {
   readonly #alerts: Pick<Alerts, 'raise' | 'clear'>
   readonly #logger: Pick<Logger, 'error'>
   /** By node id. */
-  readonly #refusals = new Map<string, string>()
+  readonly #refusals = new Map<string, NodeText>()
 
   constructor(version: string, alerts: Pick<Alerts, 'raise' | 'clear'>, logger: Pick<Logger, 'error'>) {
     this.#version = version
@@ -44,16 +47,17 @@ export class VersionGuard {
   check(id: string, node: NodeVersion): string | null {
     const refusal = whyTooOld(node, this.#version)
     if (refusal === null) this.forget(id)
-    else if (refusal !== this.refusalOf(id)) {
-      this.#logger.error(refusal)
+    else if (inEnglish(refusal) !== this.refusalOf(id)) {
+      this.#logger.error(inEnglish(refusal))
       this.#refusals.set(id, refusal)
       this.#report()
     }
-    return refusal
+    return this.refusalOf(id)
   }
 
   refusalOf(id: string): string | null {
-    return this.#refusals.get(id) ?? null
+    const refusal = this.#refusals.get(id)
+    return refusal === undefined ? null : inEnglish(refusal)
   }
 
   forget(id: string): void {
@@ -62,6 +66,6 @@ export class VersionGuard {
 
   #report(): void {
     if (this.#refusals.size === 0) this.#alerts.clear('version-gap')
-    else this.#alerts.raise('alert', 'version-gap', [...this.#refusals.values()].join(' '))
+    else this.#alerts.raise('alert', 'version-gap', joinTexts([...this.#refusals.values()]))
   }
 }

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { inEnglish } from '@holdfast/api/contract/node-text'
 import { expect, test } from 'vitest'
 import { perform } from '../../src/services/alarms/runtime/runtime-fixture.ts'
+import { partsOf } from '../../src/state/references/text-parts.ts'
 import { cutLink, startEdge } from '../edge-harness.ts'
 import { eventually, startNode, type TestNode } from '../harness.ts'
 import { Phone } from '../pager-client.ts'
@@ -82,6 +83,16 @@ test('a full disk rings at a disconnected site and is stored once; a quota delay
   for (const channel of [central, local])
     await expect.poll(() => posts(channel, 'metrics-refused')).toHaveLength(1)
   expect(await severe(local)).toEqual(['Alert', 'Resolved'])
+
+  // The ID reaches the API and both the site's post and the core's.
+  const id = 'A scraper on this machine was refused at /metrics.'
+  const { alerts } = await core.owner.api.alerts.list.query()
+  expect(alerts.find(({ code }) => code === 'metrics-refused')?.text?.values).toContainEqual({ id })
+  for (const channel of [central, local]) {
+    const { entries } = await core.owner.api.messages.page.query({ channel })
+    const post = entries.find(({ body }) => body.includes('metrics-refused'))
+    expect(partsOf(post?.data?.nodeText ?? '')).toContainEqual({ id })
+  }
 })
 
 test('an outage rings on both sides, and neither a restart nor the merge repeats an alarm', {

@@ -1,3 +1,4 @@
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { expect, test } from 'vitest'
 import { ChainHistory } from '../../log/etcd/chain-history.ts'
 import { differing, oddOneOut, stances } from './divergence.ts'
@@ -16,9 +17,9 @@ test('two equal states of three decide against the third; one against one is for
 })
 
 test('an operator is told what to do only where nothing is done by itself', () => {
-  expect(differing(['two'], 2, 3)).toMatch(/^The state of two differs .* restored itself\.$/)
+  expect(inEnglish(differing(['two'], 2, 3))).toMatch(/^The state of two differs .* restored itself\.$/)
   for (const text of [differing(['two'], 1, 2), differing(['two'], 1, 3)])
-    expect(text).toMatch(/all nodes continue to serve.*audit verify.*cluster remove/)
+    expect(inEnglish(text)).toMatch(/all nodes continue to serve.*audit verify.*cluster remove/)
 })
 
 test('who agreed before the difference is not counted as alike until it has told its state there', () => {

@@ -1,3 +1,4 @@
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import type { ThreadCalls } from '../../platform/thread-calls.ts'
 import { version } from '../../platform/version.ts'
 import { whyTooOld } from '../../platform/version-window.ts'
@@ -76,7 +77,12 @@ export class CourierFrames {
       // Behind what was written in them. Every file has them, until a line has told home.
       for (const tokenHash of signedOut) yield { t: 'end', n: 0, tokenHash }
     }
-    return { since: { index: place.index, branch: place.branch, at }, frames: frames(), left, tooOld }
+    return {
+      since: { index: place.index, branch: place.branch, at },
+      frames: frames(),
+      left,
+      tooOld: tooOld && inEnglish(tooOld),
+    }
   }
 
   /**

@@ -1,3 +1,4 @@
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { expect, test } from 'vitest'
 import { remedyOf } from './etcd-remedy.ts'
 
@@ -19,6 +20,6 @@ test.each([
   ],
   ['etcd exited (code 2): panic: freepages: failed to get all reachable pages', /remove the node/],
 ])('%s', (said, remedy) => {
-  expect(remedyOf(said)).toMatch(remedy)
-  expect(remedyOf(said)).not.toContain('tocommit')
+  expect(inEnglish(remedyOf(said))).toMatch(remedy)
+  expect(inEnglish(remedyOf(said))).not.toContain('tocommit')
 })

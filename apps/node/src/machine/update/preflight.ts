@@ -1,6 +1,8 @@
 /** The checks before an update is installed. Each finding says what is wrong and how to fix it. */
+
 import { existsSync, readdirSync, statfsSync } from 'node:fs'
 import { join } from 'node:path'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { sizeText } from '@holdfast/api/contract/size-text'
 import { bytesOf } from '../../platform/partial-file.ts'
 import { sentence } from '../../platform/sentence.ts'
@@ -153,8 +155,9 @@ export function versionPath(
 /** A node across a link only warns: it loses nothing, and its recorded version may be out of date. */
 export function versionGaps(version: string, nodes: readonly OtherNode[]): PreflightFinding[] {
   return nodes.flatMap((node): PreflightFinding[] => {
-    const found = whyTooOld(node, version)
-    if (found === null) return []
+    const tooOld = whyTooOld(node, version)
+    if (tooOld === null) return []
+    const found = inEnglish(tooOld)
     if (node.isMember) return [{ check: 'version', level: 'stop', found, mend: null }]
     return [
       { check: 'version', level: 'warn', found, mend: 'Otherwise the link stays down until its update.' },

@@ -12,6 +12,7 @@ import {
   writeFile,
 } from 'node:fs/promises'
 import { join } from 'node:path'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
@@ -229,7 +230,7 @@ describe('trouble is an alert and never an exception', () => {
     const { state, alert } = segments.status()
     expect(state).toBe('retrying')
     expect(alert).toMatchObject({ level: 'alert', code: 'audit-not-written' })
-    expect(alert?.message).toContain(folder.audit)
+    expect(inEnglish(alert?.message ?? '')).toContain(folder.audit)
     await rm(folder.audit)
     while (segments.status().state === 'retrying') {
       await new Promise((resolve) => setTimeout(resolve, 2))
@@ -311,7 +312,7 @@ describe('trouble is an alert and never an exception', () => {
     const { state, alert } = segments.status()
     expect(state).toBe('damaged')
     expect(alert).toMatchObject({ level: 'alert', code: 'audit-damaged' })
-    expect(alert?.message).toContain(why)
+    expect(inEnglish(alert?.message ?? '')).toContain(why)
     await segments[Symbol.asyncDispose]()
     expect(await filesOf(folder)).toEqual(before)
   })
@@ -332,7 +333,7 @@ describe('trouble is an alert and never an exception', () => {
     segments.append(next)
     await segments.flush()
     expect(segments.status()).toMatchObject({ state: 'damaged', seq: 2 })
-    expect(segments.status().alert?.message).toContain(why)
+    expect(inEnglish(segments.status().alert?.message ?? '')).toContain(why)
     await segments[Symbol.asyncDispose]()
   })
 
@@ -345,7 +346,9 @@ describe('trouble is an alert and never an exception', () => {
     await segments.start()
     await segments.flush()
     expect(segments.status()).toMatchObject({ state: 'damaged', seq: 0 })
-    expect(segments.status().alert?.message).toContain('event 7 in the database breaks the hash chain')
+    expect(inEnglish(segments.status().alert?.message ?? '')).toContain(
+      'event 7 in the database breaks the hash chain',
+    )
     await segments[Symbol.asyncDispose]()
   })
 

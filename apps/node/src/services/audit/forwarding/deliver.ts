@@ -68,8 +68,10 @@ export async function deliver(
   })
   socket.once('secureConnect', () => {
     phase = 'transfer'
-    if (!socket.authorized)
-      return resolve(certificateProblem(socket, { host, noun: 'log server' }, clock.now()))
+    if (!socket.authorized) {
+      const { code, text } = certificateProblem(socket, { host, noun: 'log server' }, clock.now())
+      return resolve({ code, message: text })
+    }
     socket.once('end', () => resolve(isClosing ? null : closedProblem(phase, address))).resume()
     transfer().catch(reject)
   })

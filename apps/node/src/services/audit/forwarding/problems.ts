@@ -6,7 +6,7 @@ import { quote } from '../../../trust/certificate-problem.ts'
 
 export interface Problem {
   code: LogServerProblem['code']
-  message: string | NodeText
+  message: NodeText
 }
 
 export type Phase = 'connect' | 'handshake' | 'transfer'

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Caller } from '@holdfast/api/contract/calls'
 import type { CopyFacts } from '@holdfast/api/contract/copies'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { migrate, nodeMigrations, openDatabase } from '@holdfast/db'
 import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
@@ -127,7 +128,7 @@ test('one hint is enough for both to know, and a decision reaches both', async (
   const original = lan.node(1, { upMs: 60_000 })
   const copy = lan.node(2)
   original.copies.suspect('10.0.0.9', 2)
-  await expect.poll(() => copy.holds.reason).toContain('Another copy of this node')
+  await expect.poll(() => inEnglish(copy.holds.reason ?? '')).toContain('Another copy of this node')
   await expect.poll(() => original.noted).toEqual(['found'])
   expect(original.holds.reason).toBeNull()
   expect(original.alerts.list()).toMatchObject([
@@ -169,7 +170,7 @@ test.each([false, true])(
     expect(keptHolds(renewed.values)).toEqual({})
     expect(renewed.values.read(copyHold)).toBeNull()
     // Clients of the real one must not leave their messages here.
-    expect(renewed.holds.reason).toContain('Another copy of this node')
+    expect(inEnglish(renewed.holds.reason ?? '')).toContain('Another copy of this node')
     await expect(renewed.copies.keep(caller)).rejects.toThrow('is restarting')
   },
 )
@@ -219,7 +220,7 @@ test.each([
     const [first, later] = restoredMs > oldMs ? [restored, old] : [old, restored]
     // Only the restored one knows the id of the other.
     restored.copies.suspect('10.0.0.9', 2)
-    await expect.poll(() => later.holds.reason).toContain('Another copy of this node')
+    await expect.poll(() => inEnglish(later.holds.reason ?? '')).toContain('Another copy of this node')
     await expect.poll(() => first.noted).toEqual(['found'])
     expect(first.holds.reason).toBeNull()
     await later.copies.keep(caller)
@@ -247,7 +248,7 @@ test.each([0, 60_000])(
     const original = lan.node(1, { upMs: 30_000 })
     const copy = lan.node(2, { upMs, keys: [] })
     copy.copies.suspect('10.0.0.9', 1)
-    await expect.poll(() => copy.holds.reason).toContain('Another copy of this node')
+    await expect.poll(() => inEnglish(copy.holds.reason ?? '')).toContain('Another copy of this node')
     await expect.poll(() => original.noted).toEqual(['found'])
     expect(original.holds.reason).toBeNull()
   },
@@ -258,6 +259,6 @@ test('a copy from before the CA was replaced gives way too', async () => {
   const original = lan.node(1, { upMs: 30_000, keys: [createKeyPair().privateKey, facilityKey] })
   const copy = lan.node(2)
   copy.copies.suspect('10.0.0.9', 1)
-  await expect.poll(() => copy.holds.reason).toContain('Another copy of this node')
+  await expect.poll(() => inEnglish(copy.holds.reason ?? '')).toContain('Another copy of this node')
   expect(original.holds.reason).toBeNull()
 })

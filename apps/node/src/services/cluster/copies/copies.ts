@@ -121,7 +121,7 @@ export class Copies implements CopiesApi, Part {
     if (this.#isLeftBehind)
       throw new HoldfastError(
         'conflict',
-        "The cluster continued with the other copy, so this copy's data is out of date. Give it a new identity, then join it to the cluster again.",
+        msg`The cluster continued with the other copy, so this copy's data is out of date. Give it a new identity, then join it to the cluster again.`,
       )
     this.#remember({ ...known, claim: known.claim + 1 })
     this.#goOn(known)
@@ -189,9 +189,9 @@ export class Copies implements CopiesApi, Part {
 
   #copy(): Known {
     if (this.#isRenewed)
-      throw new HoldfastError('conflict', 'This copy has a new identity and is restarting.')
+      throw new HoldfastError('conflict', msg`This copy has a new identity and is restarting.`)
     if (this.#known === null)
-      throw new HoldfastError('conflict', 'No other copy of this node has been detected.')
+      throw new HoldfastError('conflict', msg`No other copy of this node has been detected.`)
     return this.#known
   }
 
@@ -245,11 +245,9 @@ export class Copies implements CopiesApi, Part {
       core.alerts.clear(code)
       core.holds.set(
         code,
-        `Another copy of this node is active at ${address}. This copy is read-only${
-          this.#o.leave === null
-            ? ' until you choose which copy to keep, here or with "holdfast copy"'
-            : ': shut it down, or give it a new identity, here or with "holdfast copy renew"'
-        }.`,
+        this.#o.leave === null
+          ? msg`Another copy of this node is active at ${address}. This copy is read-only until you choose which copy to keep, here or with "holdfast copy".`
+          : msg`Another copy of this node is active at ${address}. This copy is read-only: shut it down, or give it a new identity, here or with "holdfast copy renew".`,
       )
       announce(false)
       this.#o.leave?.('another copy of this node is active')

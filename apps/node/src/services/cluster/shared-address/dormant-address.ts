@@ -27,7 +27,7 @@ export function dormantAddressPart({ directory, proposer, alerts }: Options): Pa
   const raised = new AlertSet(alerts)
   const update = () => raised.replace(findings())
   const refuse = async () => {
-    throw new HoldfastError('conflict', 'A shared address needs a cluster. Create the cluster first.')
+    throw new HoldfastError('conflict', msg`A shared address needs a cluster. Create the cluster first.`)
   }
   const sharedAddress: SharedAddressApi = {
     get: () => {

@@ -149,7 +149,7 @@ export class SharedAddressService implements Part, SharedAddressApi {
     const nodes = [...directory.nodes.values()]
     if (shared === null || !isHostAddress(shared))
       return refuse(`${input.address} is the subnet's own or broadcast address. Choose a host address.`)
-    if (isRestoreDrill(directory)) refuse('A restore drill cannot have a shared address.')
+    if (isRestoreDrill(directory)) refuse(msg`A restore drill cannot have a shared address.`)
     const owner = nodes.find(({ address }) => address === shared.address)
     if (owner) refuse(`${shared.address} is the address of ${owner.name}. Choose an unused address.`)
     if (candidatesFor(directory, shared).length < Math.min(2, nodes.length))
@@ -157,7 +157,7 @@ export class SharedAddressService implements Part, SharedAddressApi {
         `${formatSharedAddress(shared)} is outside the nodes' subnet. At least 2 nodes need a cluster address in it: ${nodes.map(({ name, address }) => `${name} has ${address}`).join(', ')}.`,
       )
     if (!permits(permittedNames(folder.trust.authority.certificate), shared.address))
-      refuse(`The facility's CA does not permit ${shared.address}. Replace the CA with one that does.`)
+      refuse(msg`The facility's CA does not permit ${shared.address}. Replace the CA with one that does.`)
     await this.#checkMembers(shared)
     await proposer.propose('sharedAddress.set', callerActor(caller), { shared })
   }
@@ -169,13 +169,13 @@ export class SharedAddressService implements Part, SharedAddressApi {
 
   async test(caller: Caller): Promise<{ id: string; from: string }> {
     const { directory, proposer, nodeCalls } = this.#o
-    if (sharedAddressOf(directory) === null) conflict('The cluster has no shared address.')
+    if (sharedAddressOf(directory) === null) conflict(msg`The cluster has no shared address.`)
     const members = this.#members()
     const [holder, ...others] = holdersOf(members)
     if (holder === undefined || others.length > 0)
-      return conflict('A handover needs exactly 1 node that holds the shared address.')
+      return conflict(msg`A handover needs exactly 1 node that holds the shared address.`)
     if (!members.some((each) => each !== holder && canTakeOver(each)))
-      conflict('No other node can take over the shared address now.')
+      conflict(msg`No other node can take over the shared address now.`)
     const id = randomUUID()
     await proposer.propose('sharedAddress.test', callerActor(caller), { node: holder.name })
     await nodeCalls.call(testCall, holder.id, { id }).catch((error) => {
@@ -199,11 +199,11 @@ export class SharedAddressService implements Part, SharedAddressApi {
         return answer ? [{ ...answer, name: directory.nodes.get(id)?.name ?? id }] : []
       }),
     ).then((lists) => lists.flat())
-    if (answers.length === 0) conflict('No node in that subnet responded.')
+    if (answers.length === 0) conflict(msg`No node in that subnet responded.`)
     for (const { name, obstacle, obstacleText } of answers)
       if (obstacle !== null) refuse(msg`${name} cannot hold this address. ${obstacleText ?? obstacle}`)
     if (answers.some((answer) => answer.isInUse))
-      refuse(`Another device uses ${shared.address}. Choose an unused address outside the DHCP range.`)
+      refuse(msg`Another device uses ${shared.address}. Choose an unused address outside the DHCP range.`)
   }
 
   async #runTest(id: string): Promise<void> {
@@ -290,6 +290,6 @@ function refuse(message: string | NodeText): never {
   throw new HoldfastError('bad-request', message)
 }
 
-function conflict(message: string): never {
+function conflict(message: string | NodeText): never {
   throw new HoldfastError('conflict', message)
 }

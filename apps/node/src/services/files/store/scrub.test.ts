@@ -1,3 +1,4 @@
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import { expect, test } from 'vitest'
 import { startJobs } from '../../../platform/jobs/jobs-fixture.ts'
 import { createLogger } from '../../../platform/logger.ts'
@@ -22,7 +23,10 @@ function nodeWith({ broken, elsewhere, diesAt }: { broken: string[]; elsewhere: 
         read: (key) => (kept.has(key) ? { value: JSON.parse(kept.get(key) as string), writtenAt: 0 } : null),
         write: (key, value) => void kept.set(key, JSON.stringify(value)),
       },
-      alerts: { raise: (_, __, text) => void alerts.splice(0, 1, text), clear: () => void alerts.splice(0) },
+      alerts: {
+        raise: (_, __, text) => void alerts.splice(0, 1, inEnglish(text)),
+        clear: () => void alerts.splice(0),
+      },
       next: (after) => names.filter((id) => id > after).map(fileOf)[0],
       find: (id) => (deleted.includes(id) ? undefined : fileOf(id)),
       changeOf: async (id) => (broken.includes(id) ? null : 1),

@@ -3,7 +3,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { OwnerCodeInput } from '@holdfast/api/contract/local'
 import { findByName } from '@holdfast/api/contract/name-text'
-import { inEnglish, joinTexts, msg } from '@holdfast/api/contract/node-text'
+import { inEnglish, joinTexts, msg, personValue } from '@holdfast/api/contract/node-text'
 import type { Services } from '@holdfast/api/contract/services'
 import type { Authority } from '../../../data/authority.ts'
 import { keptFor } from '../../../data/incidents.ts'
@@ -36,7 +36,7 @@ export async function newOwnerCode(core: Core, name?: string): Promise<{ owner: 
     personId: owner.id,
     codeHashes: [code.hash],
   })
-  const message = msg`Someone with access to the machine of ${nodeName} created a new recovery code for the owner ${owner.name}.`
+  const message = msg`Someone with access to the machine of ${nodeName} created a new recovery code for the owner ${personValue({ id: owner.id, displayName: owner.name })}.`
   incidents.report({
     level: 'warning',
     code: 'owner-code',

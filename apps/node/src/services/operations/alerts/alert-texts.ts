@@ -1,9 +1,10 @@
 /** The rules for an alert's text where it is sent or stored. */
-import { inEnglish, type NodeText, type TextValue } from '@holdfast/api/contract/node-text'
+
+import { isDeepStrictEqual } from 'node:util'
 import { nodeTextFor } from '@holdfast/api/contract/node-text-schema'
-import type { Wording } from '../../../platform/texts.ts'
+import { type Wording, wording } from '../../../platform/texts.ts'
 import type { Directory } from '../../../state/directory.ts'
-import { erasedPersonName } from '../../../state/erased.ts'
+import { subjectsOf, withoutNames } from '../../../state/references/text-parts.ts'
 
 /** With these, a node's 300 alerts fit into the 1 MiB of a call between members. */
 export const alertTextLimits = { messageChars: 500, textBytes: 1500 } as const
@@ -24,17 +25,8 @@ export function withoutErasedNames<Alert extends Wording>(
   alert: Alert,
   { people }: Pick<Directory, 'people'>,
 ): Alert {
-  let hasChanged = false
-  const scrubText = ({ id, values }: NodeText): NodeText =>
-    values ? { id, values: values.map(scrub) } : { id }
-  const scrub = (value: TextValue): TextValue => {
-    if (typeof value !== 'object') return value
-    if ('id' in value) return scrubText(value)
-    if (!('person' in value) || value.english === erasedPersonName) return value
-    if (people.get(value.person)?.status !== 'erased') return value
-    hasChanged = true
-    return { ...value, english: erasedPersonName }
-  }
-  const text = alert.text && scrubText(alert.text)
-  return text && hasChanged ? { ...alert, message: inEnglish(text), text } : alert
+  const isErased = (id: string) => people.get(id)?.status === 'erased'
+  if (alert.text === undefined || !subjectsOf(alert.text).some(isErased)) return alert
+  const text = withoutNames(alert.text, isErased)
+  return isDeepStrictEqual(text, alert.text) ? alert : { ...alert, ...wording(text) }
 }

@@ -4,7 +4,7 @@ import { inEnglish, msg, personValue } from '@holdfast/api/contract/node-text'
 import { expect, test } from 'vitest'
 import { testValues } from '../../../data/node-values-fixture.ts'
 import { Alerts } from '../../../platform/alerts.ts'
-import { wording } from '../../../platform/texts.ts'
+import { verbatim, wording } from '../../../platform/texts.ts'
 import { version } from '../../../platform/version.ts'
 import { legacyAlertKey } from '../../../state/alert-key.ts'
 import { type Notified, withChanges } from '../../../state/alert-settings.ts'
@@ -226,7 +226,7 @@ test('a slow relay gets the mail once, and a stuck one raises an alert', async (
 test('a permanently rejected mail is reported, and waits for a new alert', async () => {
   const { world, start } = facility()
   const { run, alerts } = start()
-  world.reply = () => Promise.reject(new MailError('554 Denied', { isPermanent: true }))
+  world.reply = () => Promise.reject(new MailError(verbatim('554 Denied'), { isPermanent: true }))
   await run(600, [disk])
   expect(world.attempts).toBe(1)
   expect(alerts.list()).toMatchObject([{ message: expect.stringContaining('554 Denied') }])

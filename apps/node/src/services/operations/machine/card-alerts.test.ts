@@ -20,7 +20,7 @@ test('a replaced card with a static address raises an alert until the settings a
   const mac = '52:54:00:aa:bb:cc'
   machine.setAttributes('eno1', { address: mac })
   expect(cardFindings(machine.paths)).toMatchObject([
-    { code: 'card-replaced', message: expect.stringContaining('10.0.0.5/24') },
+    { code: 'card-replaced', message: { values: ['10.0.0.5/24'] } },
   ])
   await saveCards(machine.paths, [{ ...card, mac }], machine.run)
   expect(cardFindings(machine.paths)).toEqual([])

@@ -37,7 +37,8 @@ export class PaceMeter {
     this.#looks.push(this.#sums())
     if (this.#looks.length > windowLooks) this.#looks.shift()
     const { alerts } = this.#o
-    const { slow, ...pace } = this.latest
+    const pace = this.latest
+    const slow = whatIsSlow(pace)
     const isBad = slow !== null && changeMs(pace) >= alertMs
     this.#bad = isBad ? Math.min(this.#bad + 1, alertLooks) : Math.max(this.#bad - 1, 0)
     if (this.#bad === 0) alerts.clear('slow')

@@ -1,9 +1,11 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
 import { HoldfastError, TextError } from '@holdfast/api/contract/errors'
-import { inEnglish, msg, type NodeText } from '@holdfast/api/contract/node-text'
+import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Standing } from '../../../../data/standing.ts'
+import { readOnlyAdvice } from '../../../../log/etcd/why-read-only.ts'
 import type { Clock } from '../../../../platform/clock.ts'
-import { errorText, verbatim } from '../../../../platform/texts.ts'
+import { errorText } from '../../../../platform/texts.ts'
 import type { Directory, PersonRecord } from '../../../../state/directory.ts'
 import type { Budgets } from '../../../messaging/budgets/budgets.ts'
 import type { Enclosure, SpooledAlarm } from '../alarm.ts'
@@ -111,7 +113,8 @@ export class Dispatcher {
     if (this.#state === 'running') await confirmation.promise
     if (lane.waiting.length > 0)
       throw (
-        lane.error ?? new HoldfastError('busy', 'Earlier alarms of this sender are still waiting. Try again.')
+        lane.error ??
+        new HoldfastError('busy', msg`Earlier alarms of this sender are still waiting. Try again.`)
       )
   }
 
@@ -281,7 +284,8 @@ function unreplicatedCause(channels: readonly string[]): NodeText | null {
 
 /** A read-only node's error ends with advice for chat users, which is wrong in an alert that outlasts the outage. */
 function withoutChatAdvice(text: NodeText): NodeText {
-  return verbatim(inEnglish(text).replace(/ For now you can read.*/, ''))
+  const [cause, advice] = text.values ?? []
+  return cause !== undefined && isDeepStrictEqual(advice, readOnlyAdvice) ? joinTexts([cause]) : text
 }
 
 const headOf = (lane: Lane) => lane.waiting[0] as Waiting

@@ -136,12 +136,12 @@ function verifyCertificate(socket: unknown, { relay: { host, ca }, nowMs }: Mail
   // Node checks the name last, so the certificate is valid otherwise.
   const isOtherName = String(socket.authorizationError) === 'ERR_TLS_CERT_ALTNAME_INVALID'
   if (isOtherName && caFingerprints(ca).includes(socket.getPeerCertificate().fingerprint256)) return
-  const { code, message } = certificateProblem(socket, { host, noun: 'mail relay' }, nowMs)
+  const { code, text } = certificateProblem(socket, { host, noun: 'mail relay' }, nowMs)
   const advice: Partial<Record<typeof code, NodeText>> = {
     'unknown-ca': msg`Enter it, or the relay’s own certificate, in "CA certificate".`,
     'wrong-host': msg`Change "SMTP server", or enter the relay’s own certificate in "CA certificate".`,
   }
-  throw new MailError(joinTexts([message, advice[code] ?? []].flat()))
+  throw new MailError(joinTexts([text, advice[code] ?? []].flat()))
 }
 
 const refusalOf = ({ recipient = '', response = '', responseCode = 0 }: SmtpError): Refusal => ({
