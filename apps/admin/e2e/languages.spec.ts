@@ -1,5 +1,5 @@
 import type { Page } from '@playwright/test'
-import { addPerson, type Credentials, signIn } from './calls.ts'
+import { addPerson, asOwner, type Credentials, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { addChannel, message, sendAll } from './talk.ts'
 
@@ -28,6 +28,15 @@ test('a German browser signs in and chats in German, and can switch to English',
   await box.press('Enter')
   await expect(message(page, 'Das Tor ist offen.')).toBeVisible()
   await expect(page).toHaveTitle(/Nachrichten · Holdfast$/)
+
+  await test.step('a notice is rendered from its ID, with the current name of its person', async () => {
+    const { id } = await addPerson(node, { displayName: 'Stellv. Schichtleiter' })
+    await asOwner(node, (call) => call('alarmPolicy.set', { channel: channel.id, steps: [{ people: [id] }] }))
+    await expect(page.getByText(/außerhalb.*: Stellv\. Schichtleiter\./).first()).toBeVisible()
+    await asOwner(node, (call) => call('people.update', { id, displayName: 'Ida Berg' }))
+    await expect(page.getByText(/außerhalb.*: Ida Berg\./).first()).toBeVisible()
+    expect(await page.evaluate(() => globalThis.holdfastParts?.frozen)).toBeUndefined()
+  })
 
   await page.getByRole('button', { name: 'Kontomenü für Ana Keller' }).click()
   await page.getByRole('menuitem', { name: 'Sprache…' }).click()

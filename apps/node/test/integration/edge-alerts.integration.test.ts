@@ -11,14 +11,13 @@ import { partsOf } from '../../src/state/references/text-parts.ts'
 import { cutLink, startEdge } from '../edge-harness.ts'
 import { eventually, startNode, type TestNode } from '../harness.ts'
 import { Phone } from '../pager-client.ts'
-import { changeSettings } from '../shared-facility.ts'
 import { Volume } from '../volume.ts'
 import { beat, create, events, untilView } from './heartbeat-steps.ts'
 
 /** 2 ringing rules: for the channel `local`, which the site replicates, and for `central`. */
 async function startSite(options: { dataDir?: string } = {}) {
   await using stack = new AsyncDisposableStack()
-  const core = stack.use(await startNode())
+  const core = stack.use(await startNode({ policy: { deviceApproval: 'auto' } }))
   const person = await core.newPerson()
   const [local, central] = [await core.newChannel([person]), await core.newChannel([])]
   for (const [version, channel] of [local, central].entries()) {
@@ -100,7 +99,6 @@ test('an outage rings on both sides, and neither a restart nor the merge repeats
 }, async () => {
   await using site = await startSite()
   const { core, edge, person, client, local, central, posts, openAlarm } = site
-  await changeSettings(core, { deviceApproval: 'auto' })
   await person.api.auth.setLanguage.mutate({ language: 'de' })
   const pager = await new Phone(core, await person.api.pagers.add.mutate({ name: 'Phone' })).stream()
   const outage = 'site-disconnected'
@@ -110,9 +108,8 @@ test('an outage rings on both sides, and neither a restart nor the merge repeats
   await edge.node.http().call('/metrics', {})
   for (const node of [edge.node, core]) await rings(node)
   // Regression: this alarm was English in every language.
-  expect((await pager.until(outage)).message).toMatch(
-    /^Systemalarm: site-disconnected auf pier\n.*Verbindung/,
-  )
+  const page = await pager.until(({ message = '' }) => message.includes(outage))
+  expect(page.message).toMatch(/^Systemalarm: site-disconnected auf pier\n.*Verbindung/)
   for (const code of [outage, 'metrics-refused']) {
     perform(client, 'acknowledge', await eventually(code, () => openAlarm(edge.node, code)))
     await expect.poll(() => openAlarm(edge.node, code)).toBeUndefined()

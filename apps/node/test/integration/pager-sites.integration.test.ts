@@ -107,7 +107,7 @@ test('it uses its owner’s language for forwarded and replicated channels, but 
   await api.people.update.mutate({ id: bo.id, displayName: 'Stellv. Schichtleiter' })
   await post('Muster', { channel: local, ack: { withinMs: 1000, from: 'all' } })
   await stream.until(({ message = '' }) =>
-    /^Muster\n\n[^\n]*Keine Antwort[^\n]*Stellv\. Schichtleiter/.test(message),
+    /^Muster\n\nBeim Senden ohne Antwort .*Stellv\. Schichtleiter.*\nNicht quittierter Alarm/.test(message),
   )
 
   // Only a node gives a message an ID with values.

@@ -40,7 +40,11 @@ async function noticesOf({ api }) {
   return direct ? (await api.messages.page.query({ channel: direct.id })).entries : []
 }
 
-const kindsOf = async (person) => (await noticesOf(person)).map(({ id }) => id.split('-').at(-1)).join(' ')
+const kindsOf = async (person) =>
+  (await noticesOf(person))
+    .filter(({ kind }) => kind === 'text')
+    .map(({ id }) => id.split('-').at(-1))
+    .join(' ')
 const expectTold = (people, kinds) => expect.poll(() => Promise.all(people.map(kindsOf))).toEqual(kinds)
 const lastText = async (person) => (await noticesOf(person)).at(-1).body
 
