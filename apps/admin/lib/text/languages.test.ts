@@ -13,7 +13,13 @@ import {
 const index = Object.fromEntries(
   translations.map((code) => [
     code,
-    { src: code, server: 'server', ...(code === 'de' && { console: 'console' }), isReviewed: false },
+    {
+      src: code,
+      node: 'node',
+      frozen: 'frozen',
+      ...(code === 'de' && { console: 'console' }),
+      isReviewed: false,
+    },
   ]),
 ) as CatalogueIndex
 
@@ -37,7 +43,7 @@ function loaded(
 }
 
 test.each([
-  [null, ['de-AT', 'en'], '/people', 'de console server'],
+  [null, ['de-AT', 'en'], '/people', 'de console node'],
   [{ session: 's', language: 'de' } as const, ['fr'], '/messages', 'de'],
   [{ session: 's', language: 'de' } as const, ['fr'], '/login', 'fr'],
   [{ session: null, language: 'de' } as const, ['fr'], '/login', 'de'],

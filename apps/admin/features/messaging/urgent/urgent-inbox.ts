@@ -11,6 +11,7 @@
 import type { Client } from '@holdfast/api/client'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
+import { editedData } from '@holdfast/api/contract/message-data'
 import type { Items } from '../../../lib/storage/items.ts'
 import { type LiveState, lastRead, type WaitingMessage } from '../../../live/live-state.ts'
 import { StoredKeys } from '../../../live/offline/stored-keys.ts'
@@ -135,7 +136,8 @@ export class UrgentInbox {
     )
     if (target === undefined) return false
     if (entry.kind === 'delete') known?.delete(target.key)
-    if (entry.kind === 'edit') known?.set(target.key, { ...target, body: entry.body, data: entry.data ?? {} })
+    if (entry.kind === 'edit')
+      known?.set(target.key, { ...target, body: entry.body, data: editedData(target.data, entry.data) ?? {} })
     return true
   }
 
