@@ -1,10 +1,13 @@
-import { toHoldfastError } from '@holdfast/api/client/api'
 import { msg } from '@holdfast/api/contract/node-text'
 import { TRPCClientError } from '@trpc/client'
-import { expect, test, vi } from 'vitest'
+import { afterAll, expect, test, vi } from 'vitest'
 
+// Test files share their modules, and i18n.ts reads the language when it loads.
+vi.resetModules()
+afterAll(() => void vi.resetModules())
 vi.stubGlobal('holdfastCatalogue', { language: 'de', messages: {}, texts: {} })
 const { failureOf } = await import('../errors.ts')
+const { toHoldfastError } = await import('@holdfast/api/client/api')
 
 const message = 'Stellv. Schichtleiter is not suspended.'
 const response = (fields: object) =>
