@@ -10,6 +10,7 @@ import { closeCodes } from '@holdfast/api/contract/frames'
 import { clusterMigrations, migrate, openDatabase } from '@holdfast/db'
 import { expect, onTestFinished, test } from 'vitest'
 import { WebSocketServer } from 'ws'
+import { homeLine } from '../data/standing.ts'
 import { FacilityTime } from '../log/facility-time.ts'
 import { shuttingDown } from '../log/settle.ts'
 import { Alerts } from '../platform/alerts.ts'
@@ -128,7 +129,7 @@ test('regression: an edge node that home has removed takes nothing more, says wh
   const reason = 'The core no longer accepts messages from this site: this edge node was removed.'
   expect(await removed.send('after')).toContain(reason)
   expect(() => removed.log.admit()).toThrow(reason)
-  expect(removed.log.state).toMatchObject({ waiting: 1, refused: expect.stringContaining(reason) })
+  expect(homeLine(removed.log.state)).toMatchObject({ waiting: 1, refused: expect.stringContaining(reason) })
   await removed.log.stop()
   // It knows that also where no line says so.
   const again = await site(folder, [nowhere])

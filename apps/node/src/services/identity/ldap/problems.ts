@@ -1,6 +1,6 @@
 /** Explains network errors and LDAP result codes. */
 
-import { joinTexts, msg } from '@holdfast/api/contract/node-text'
+import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { quote } from '../../../trust/certificate-problem.ts'
 import { type LdapError, ldapError } from './ldap-error.ts'
 
@@ -34,8 +34,10 @@ export const resultCodes = {
 const isOneOf = ({ status }: LdapResult, ...names: (keyof typeof resultCodes)[]): boolean =>
   names.some((name) => resultCodes[name] === status)
 
-const detail = ({ status, errorMessage }: LdapResult): string =>
-  [msg`LDAP result ${status}`, quote(errorMessage.replaceAll('\0', '')).trim()].filter(Boolean).join(': ')
+function detail({ status, errorMessage }: LdapResult): NodeText {
+  const reason = quote(errorMessage.replaceAll('\0', '')).trim()
+  return reason === '' ? msg`LDAP result ${status}` : msg`LDAP result ${status}: ${reason}`
+}
 
 const portAdvice = msg`Use ldaps:// for a TLS port (usually 636) and ldap:// for a StartTLS port (usually 389).`
 
