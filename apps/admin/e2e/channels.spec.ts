@@ -135,10 +135,15 @@ test('staff create and archive a channel in the chat, and a member manages it', 
     name: `ups-${name}`,
     channels: [name],
     can: ['post'],
+    expectEveryMs: 86_400_000,
   })
   await mia.page.reload()
   await expect(panel.getByRole('listitem').filter({ hasText: 'ups-' })).toContainText('Equipment or program')
-  await expect(panel.getByRole('button', { name: /^Manage ups-/ })).toHaveCount(0)
+  await expect(panel).toContainText('Only an owner or security officer can disconnect it.')
+  await panel.getByRole('button', { name: /^Manage ups-/ }).click()
+  await expect(mia.page.getByRole('menuitemradio', { name: 'Manager' })).toBeVisible()
+  await expect(mia.page.getByRole('menuitem', { name: 'Remove from channel' })).toHaveCount(0)
+  await mia.page.keyboard.press('Escape')
   await mia.page.getByRole('tab', { name: 'Members' }).press('ArrowLeft')
   await expect(panel).toContainText('Ask an operator or owner to archive')
   await panel.getByRole('button', { name: 'Edit topic' }).click()

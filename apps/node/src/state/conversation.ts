@@ -100,6 +100,3 @@ export function admitRewrite(seq: number, { channel, person }: Participant): voi
   if (seq < firstReadable(channel, person.no) && !readsNothing(person))
     demand({ code: 'not-found', text: msg`This message is older than the history that you may read.` })
 }
-
-export const isManager = (channel: ChannelRecord, person: PersonRecord): boolean =>
-  channel.members.get(person.no)?.role === 'manager'

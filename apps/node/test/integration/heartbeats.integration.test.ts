@@ -80,9 +80,8 @@ test.concurrent('nobody can end the alarm of a dead sender, and removing its hea
   client.send({ t: 'delete', id: 'delete', channel, seq: alarm.seq })
   await client.next('alarm', (frame) => frame.alarm.from === alarm.from && frame.alarm.id !== alarm.id)
   await api.tokens.setHeartbeat.mutate({ program: alarm.from, expectEveryMs: null })
-  expect(
-    (await client.next('entry', ({ body }) => body.includes('no longer monitored'))).data,
-  ).toBeUndefined()
+  const { data = {} } = await client.next('entry', ({ body }) => body.includes('no longer monitored'))
+  expect(Object.keys(data)).toEqual(['nodeText'])
   expect((await api.alarms.list.query({ channel, state: 'all' })).alarms).toMatchObject([
     { closed: { reason: 'cancelled' } },
     { closed: { reason: 'cancelled' } },

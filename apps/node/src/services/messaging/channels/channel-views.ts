@@ -157,6 +157,23 @@ export class ChannelViews {
     return this.ofChannel.get(personNo, channelNo) as MarkRow | undefined
   }
 
+  /** The messages after a member's delivery position, without notices. Entries that the scan does not reach count as messages. */
+  backlog({ no, head }: ChannelRecord, personNo: number): number {
+    const delivered = this.mark(no, personNo)?.delivered ?? 0
+    const sql = 'SELECT count(*) FROM message WHERE key > ? AND key <= ? AND kind <> 0'
+    const range = [Math.max(delivered, head - unreadScan.channelEntries), head].map((seq) =>
+      messageKey(no, seq),
+    )
+    return (
+      head -
+      delivered -
+      (this.db
+        .prepare(sql)
+        .pluck()
+        .get(...range) as number)
+    )
+  }
+
   /** The delivery and read positions of these people, in their order. */
   receipts(channelNo: number, people: readonly PersonRecord[]): MemberReceipt[] {
     const rows = this.ofMembers.raw().all(JSON.stringify(people.map(({ no }) => no)), channelNo)

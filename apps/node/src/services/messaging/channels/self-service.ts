@@ -4,12 +4,11 @@ import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import { msg } from '@holdfast/api/contract/node-text'
-
+import { isManager } from '@holdfast/api/contract/permissions/facts'
 import { forbidden, type Refusal } from '@holdfast/api/contract/permissions/refusal'
-
 import { allowed } from '@holdfast/api/contract/policy'
 import type { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
-import { isManager } from '../../../state/conversation.ts'
+import { factsOf } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
 
@@ -32,7 +31,7 @@ export function demandCreator(directory: Directory, caller: Caller): void {
 
 function manages(directory: Directory, channel: ChannelRecord, caller: Caller): boolean {
   const person = directory.people.get(caller.personId)
-  return person !== undefined && isManager(channel, person)
+  return person !== undefined && isManager(factsOf(channel, person))
 }
 
 const isEscalationTarget = ({ channels, settings }: Directory, targetId: string): boolean =>

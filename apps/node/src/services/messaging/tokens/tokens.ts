@@ -175,9 +175,10 @@ export class TokensService implements Part, TokensApi {
   #view(program: PersonRecord): ProgramView | null {
     const { id, no, name, displayName, status, can, networks, pushTo, pushCa } = program
     if (can === null) return null
-    const waiting = assignedChannels(this.#directory, program).reduce((sum, { no: channelNo, head }) => {
-      return pushTo === null ? 0 : sum + head - (this.#views.mark(channelNo, no)?.delivered ?? 0)
-    }, 0)
+    const waiting = assignedChannels(this.#directory, program).reduce(
+      (sum, channel) => (pushTo === null ? 0 : sum + this.#views.backlog(channel, no)),
+      0,
+    )
     const channels = [...this.#directory.channelsOf(no)].flatMap((channel): ProgramView['channels'] => {
       if (channel.name === null) return []
       const mark = isUnassigned(this.#directory, program, channel) && { isUnassigned: true as const }
