@@ -1,4 +1,5 @@
 /** Backups go to sticks and come back, with real files; a stick is a small volume, and only lsblk's answer is made up. */
+
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import {
@@ -12,6 +13,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { inEnglish, type NodeText, type TextValue } from '@holdfast/api/contract/node-text'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { Volume } from '../../../../test/volume.ts'
 import { type AppliancePaths, appliancePaths } from '../../../machine/paths.ts'
@@ -84,7 +86,7 @@ test('the newest backup is on the stick, older ones make room, and what goes wro
     paths,
     isOn: () => true,
     alerts: {
-      raise: (_level: string, _code: string, message: string) => void alerts.push(message),
+      raise: (_level: string, _code: string, message: NodeText) => void alerts.push(inEnglish(message)),
       clear: () => void alerts.splice(0),
     } as never,
     logger: createLogger({ level: 'silent' }),
@@ -124,7 +126,10 @@ test('files of messages go with the backup, and stay behind when the stick has n
   const watch = new StickCopies({
     paths,
     isOn: () => true,
-    alerts: { raise: (...[, , text]: string[]) => void alerts.push(String(text)), clear: () => {} } as never,
+    alerts: {
+      raise: (...[, , text]: TextValue[]) => void alerts.push(inEnglish(text ?? '')),
+      clear: () => {},
+    } as never,
     logger: createLogger({ level: 'silent' }),
     copied: () => {},
   })
