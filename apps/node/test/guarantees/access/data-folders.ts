@@ -8,10 +8,26 @@ import { markersIn } from './reader.ts'
 
 /** A hang guard. Write-ahead logs and the search index are purged in the background. */
 const guardMs = 90_000
+const leafPageTypes = [0x0a, 0x0d]
+
+/**
+ * SQLite overwrites a deleted row, but not the copy that moving it may have left between a leaf page's cell pointers and its cells
+ * (docs/reference/security-controls.md). The offsets are from https://www.sqlite.org/fileformat2.html, sections 1.3 and 1.6.
+ */
+function withoutPageGaps(file: Buffer): Buffer {
+  if (file.toString('latin1', 0, 15) !== 'SQLite format 3') return file
+  const pageBytes = file.readUInt16BE(16)
+  for (let page = pageBytes; page + pageBytes <= file.length; page += pageBytes) {
+    if (!leafPageTypes.includes(file.readUInt8(page))) continue
+    const [start, end] = [8 + 2 * file.readUInt16BE(page + 3), file.readUInt16BE(page + 5)]
+    if (start < end && end <= pageBytes) file.fill(0, page + start, page + end)
+  }
+  return file
+}
 
 function readIfPresent(path: string): string {
   try {
-    return readFileSync(path, 'latin1')
+    return withoutPageGaps(readFileSync(path)).toString('latin1')
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return ''
     throw error

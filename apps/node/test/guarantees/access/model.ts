@@ -76,6 +76,8 @@ export interface Silence {
   marker: string
   at: number
   isActive: boolean
+  /** Its notice has expired. */
+  isDeleted?: boolean
 }
 
 export interface Model {
@@ -260,7 +262,7 @@ export function deleteMessage(model: Model, message: Message): void {
 export function expire(model: Model, channel: string): void {
   for (const message of model.messages) if (message.channel === channel) deleteMessage(model, message)
   model.undelivered = model.undelivered.filter((each) => each.channel !== channel)
-  model.silences = model.silences.filter((each) => each.channel !== channel)
+  for (const silence of model.silences) if (silence.channel === channel) silence.isDeleted = true
 }
 
 export function revoke(model: Model, account: string, matches: (credential: Credential) => boolean): void {
