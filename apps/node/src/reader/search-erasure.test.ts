@@ -54,6 +54,22 @@ test('an erased name is not found, and leaves the index file even if the node re
   for (const suffix of ['', '-wal']) expect(readFileSync(index.file + suffix).includes('ndqvist')).toBe(false)
 })
 
+test('the words of a channel that an edge node has emptied leave the index file, and return with its messages', () => {
+  using facility = new ErasureFacility()
+  using index = indexOf(facility)
+  facility.send(owner, 'quarantine')
+  expect(index.find('quarantine')).toHaveLength(1)
+  facility.db.exec(`
+    CREATE TEMP TABLE kept AS SELECT * FROM message; CREATE TEMP TABLE heads AS SELECT no, head FROM channel;
+    DELETE FROM message; UPDATE channel SET head = 0`)
+  expect(index.find('quarantine')).toEqual([])
+  expect(readFileSync(index.file).includes('quarantine')).toBe(false)
+  facility.db.exec(
+    'INSERT INTO message SELECT * FROM kept; UPDATE channel SET head = (SELECT head FROM heads WHERE no = channel.no)',
+  )
+  expect(index.find('quarantine')).toHaveLength(1)
+})
+
 test('a notice about a lost edge node does not remove the message that it points to', () => {
   using facility = new ErasureFacility()
   using index = indexOf(facility)

@@ -78,7 +78,7 @@ export class SearchIndex {
 
   /** Entries stored and not yet indexed. */
   lag(): number {
-    return this.behind().reduce((sum, p) => sum + p.head - Math.max(p.seq ?? 0, p.floor - 1), 0)
+    return this.behind().reduce((sum, p) => sum + Math.max(0, p.head - Math.max(p.seq ?? 0, p.floor - 1)), 0)
   }
 
   /** Indexes up to chunkEntries entries, of these channels or all; false when there was nothing to do. */
@@ -154,7 +154,7 @@ export class SearchIndex {
   private behind(channels: ReadonlySet<number> | null = null): Position[] {
     const only = channels === null ? 'IS NOT NULL' : `IN (${[...channels].join()})`
     const indexed = columnsOf(this.index, ['channelNo', 'seq', 'floor'], `position WHERE channelNo ${only}`)
-    const stored = columnsOf(this.cluster, ['no', 'head', 'floor'], `channel WHERE head > 0 AND no ${only}`)
+    const stored = columnsOf(this.cluster, ['no', 'head', 'floor'], `channel WHERE no ${only}`)
     const rowOf = new Map(indexed.channelNo.map((no, row) => [no, row]))
     const positions: Position[] = []
     for (const [i, no] of stored.no.entries()) {
@@ -163,7 +163,7 @@ export class SearchIndex {
       const floor = stored.floor[i] ?? 1
       const seq = indexed.seq[row] ?? null
       const indexedFloor = indexed.floor[row] ?? null
-      if (head > (seq ?? 0) || floor > (indexedFloor ?? 1))
+      if (head !== (seq ?? 0) || floor > (indexedFloor ?? 1))
         positions.push({ no, head, floor, seq, indexedFloor })
     }
     // In the order of their keys: FTS5 begins another segment whenever a key is lower than the one before.
@@ -195,7 +195,14 @@ export class SearchIndex {
     const indexedKinds = kindsWith('isIndexed')
     let room = chunkEntries
     let hasRemoved = false
-    for (const { no, floor, seq, indexedFloor } of positions) {
+    for (const { no, head, floor, seq, indexedFloor } of positions) {
+      // An edge node empties a channel that leaves its scope.
+      if (head < (seq ?? 0)) {
+        expire.run(messageKey(no, 0), messageKey(no + 1, 0))
+        move.run(no, 0, 1)
+        hasRemoved = true
+        break
+      }
       const hasExpired = floor > (indexedFloor ?? 1)
       if (hasExpired) expire.run(messageKey(no, indexedFloor ?? 1), messageKey(no, floor))
       hasRemoved ||= hasExpired

@@ -216,7 +216,7 @@ export class Replica implements RowReader {
       this.#run('INSERT INTO branch_head (channelNo, branchNo, head) VALUES (?, ?, ?)', ...head)
   }
 
-  /** Home has gone on from an earlier state. */
+  /** Removes a channel's entries after `head`. */
   #goBack(channelNo: number, head: number, changed: Changed): void {
     const range = [messageKey(channelNo, head), messageKey(channelNo + 1, 0)]
     const revised = this.all<{ key: number }>(
@@ -248,6 +248,8 @@ export class Replica implements RowReader {
       const sql =
         'DELETE FROM channel_member WHERE channelId = (SELECT id FROM channel WHERE no = ?) RETURNING channelId AS id'
       changed.noteAll('channel', this.all(sql, record[1]))
+      // Deletions, retention and erasure would no longer reach its messages.
+      this.#goBack(record[1], 0, changed)
       return
     }
     if (record[0] === 'members') {

@@ -33,7 +33,8 @@ test.each([
   core.control('session.end', { id: idOf('s', 1), reason: 'signed out' })
   edge.cut()
   write(3, 2, 'signed out')
-  expect(replicated()).toEqual(['existing', 'new'])
+  // No deletion would reach these copies any more.
+  expect(replicated()).toEqual([])
   // With an approved device, the member can sign in during an outage.
   core.control('device.approve', {
     id: idOf('d', 1),

@@ -287,14 +287,32 @@ test('regression: a site does not ask for a message that has expired', () => {
   expect([site.headThere(4), site.state.place().stale]).toEqual([edit, undefined])
 })
 
+test.each([true, false])(
+  'a channel that leaves the scope is emptied, and backfilled on its return (outage: %s)',
+  (hasOutage) => {
+    using site = new Site()
+    site.move(4, true)
+    site.say(4, ben, 'first')
+    site.follow()
+    site.move(4, false)
+    site.follow()
+    expect(entriesOf(site.edge, 4)).toEqual([])
+    if (hasOutage) site.cut()
+    site.move(4, true)
+    site.follow()
+    expect(entriesOf(site.edge, 4)).toEqual(entriesOf(site.home, 4))
+  },
+)
+
 test('regression: a channel that is back after a cut does not resend the entries that the site has', () => {
   using site = new Site()
   site.move(4, true)
   for (let i = 0; i < 3; i++) site.say(4, ben, long)
   site.follow()
-  site.move(4, false)
-  site.follow()
   site.cut()
+  site.move(4, false)
+  // Up to 0.4.0, an edge node removed only the members.
+  site.edge.db.prepare('DELETE FROM channel_member WHERE channelId = ?').run(idOf('c', 4))
   const before = site.bytes
   site.move(4, true)
   site.follow()

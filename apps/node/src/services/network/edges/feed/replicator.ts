@@ -399,9 +399,9 @@ export class Replicator {
     )
   }
 
-  /** Nobody of the edge's groups is in the channel any more: there it has no members from then on. Direct ones stay as they are. */
-  #leave({ no, kind }: ChannelRecord): WireRecord[] {
-    return kind !== 'direct' && this.#entries.end(no) ? [['left', no]] : []
+  /** The edge node removes the members and messages of a channel that has left its scope. */
+  #leave({ no }: ChannelRecord): WireRecord[] {
+    return this.#entries.end(no) ? [['left', no]] : []
   }
 
   /** The edge gets the newest days of a channel, at least its last entry, or all of it. */
@@ -459,7 +459,7 @@ export class Replicator {
       const known = Math.min(isOther ? Math.max(0, head - 1) : head, channel?.head ?? 0, shared?.(no) ?? head)
       if (known < head) back.push([no, known])
       if (channel === undefined || !this.#isInScope(channel)) {
-        if (channel?.kind !== 'direct') records.push(['left', no])
+        if (head > 0 || !outOfScope.has(no)) records.push(['left', no])
         continue
       }
       // They go back with the entries.
