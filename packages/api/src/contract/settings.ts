@@ -77,8 +77,8 @@ export const settingsUpdate = z.object({
 export type SettingsUpdate = z.infer<typeof settingsUpdate>
 export type FacilitySettings = Required<SettingsUpdate>
 
-/** The retention period in days that direct conversations would follow; null: forever. */
-export const retentionPreviewQuery = z.object({ days: retentionDaysSchema })
+/** The retention period in days that direct conversations would follow; null: forever; default: `defaultRetentionDays`. */
+export const retentionPreviewQuery = z.object({ days: retentionDaysSchema.optional() }).prefault({})
 export type RetentionPreviewQuery = z.infer<typeof retentionPreviewQuery>
 
 /** The messages in direct conversations that are older than the period, and the number of conversations that have any. */

@@ -87,10 +87,7 @@ const previewText = ({ messages, conversations }: RetentionPreview): string =>
 
 async function preview(days: number | undefined, flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
-  const { settings } = remote.api
-  const result = await settings.previewDirectRetention.query({
-    days: days ?? (await settings.get.query()).defaultRetentionDays,
-  })
+  const result = await remote.api.settings.previewDirectRetention.query({ days })
   if (flags.json) printJson(result)
   else print(previewText(result))
 }

@@ -94,7 +94,9 @@ export class SettingsService implements Part {
     return this.get()
   }
 
-  previewDirectRetention({ days }: RetentionPreviewQuery): Promise<RetentionPreview> {
+  previewDirectRetention({
+    days = this.get().defaultRetentionDays,
+  }: RetentionPreviewQuery): Promise<RetentionPreview> {
     return previewDirectRetention({ directory: this.directory, db: this.db }, days, this.clock.now())
   }
 
