@@ -249,7 +249,7 @@ export function onEntry(state: LiveState, entry: Entry): LiveState {
       typing?.has(entry.from) === true
         ? withKey(state.typing, entry.channel, withoutKey(typing, entry.from))
         : state.typing,
-    news: isMessageOfOthers(entry, me) ? entry : state.news,
+    news: isMessageOfOthers(entry, me) ? entry : revisesNews(entry, state.news) ? null : state.news,
   }
 }
 
@@ -329,3 +329,7 @@ export function unreadText(unread: number): string | null {
   if (unread <= 0) return null
   return unread < limits.unreadMessages ? String(unread) : `${limits.unreadMessages - 1}+`
 }
+
+/** The text for screen readers must not outlast an edit or a deletion. */
+const revisesNews = ({ kind, channel, target }: Entry, news: Entry | null): boolean =>
+  (kind === 'edit' || kind === 'delete') && channel === news?.channel && target === news.seq

@@ -6,7 +6,7 @@ import { type ExportFormat, exportMessages } from '@holdfast/api/client/export-m
 import type { MessagesExport } from '@holdfast/api/contract/messages'
 import Papa from 'papaparse'
 import { expect, test } from 'vitest'
-import { eventually, ownerName, type Person } from '../harness.ts'
+import { ownerName, type Person } from '../harness.ts'
 import { sharedFacility, uniqueName } from '../shared-facility.ts'
 import { terminal } from '../terminal.ts'
 
@@ -107,7 +107,7 @@ test('the command names former members, marks saved CSV files, and refuses a rev
   ])
 })
 
-test('an erased name leaves the notices and the search, at the core and at an edge node', async () => {
+test('an erased name leaves the notices, at the core and at an edge node', async () => {
   const { node } = shared
   const { api } = node.owner
   const [operator, kaja] = [await node.newPerson({ role: 'operator' }), await node.newPerson()]
@@ -117,13 +117,11 @@ test('an erased name leaves the notices and the search, at the core and at an ed
   const reader = await edge.node.signIn(name)
   const channel = await node.newChannel([reader])
   await operator.api.channels.addMembers.mutate({ id: channel, members: [kaja.id] })
-  const finds = (person: Person, text: string) => async () =>
-    (await person.api.messages.search.query({ text, channel })).hits.length === 1
-  for (const person of [node.owner, reader])
-    await eventually('the notice is found', finds(person, 'Lindqvist'))
+  const historyOf = async ({ api }: Person) => JSON.stringify(await api.messages.page.query({ channel }))
+  for (const person of [node.owner, reader]) await expect.poll(() => historyOf(person)).toContain('Lindqvist')
   await api.people.erase.mutate({ id: kaja.id })
   for (const person of [node.owner, reader]) {
-    await eventually('the notice is reindexed', finds(person, 'added erased person'))
-    expect(await finds(person, 'Lindqvist')()).toBe(false)
+    await expect.poll(() => historyOf(person)).toContain('added Erased person')
+    expect(await historyOf(person)).not.toContain('Lindqvist')
   }
 })

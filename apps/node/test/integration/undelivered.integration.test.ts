@@ -140,25 +140,31 @@ test("a site's escalation keeps its alarm when it is resent", async () => {
     .toEqual({ channel, from: ann.id, id: 'fire', step: 1 })
 })
 
-test('queued files are kept; neither a deleted file nor a deleted target blocks the text', async () => {
+test('queued files are kept; neither a deleted file nor a deleted target blocks the text; a later deletion ends an edit', async () => {
   const channel = await core.newChannel([ann])
   const atCore = await core.connect(ann)
   const { seq } = await atCore.say(channel, 'berth 4')
+  const { seq: laterSeq } = await atCore.say(channel, 'crane 1')
   const files: string[] = []
-  await refuse(channel, 2, async (client) => {
+  await refuse(channel, 3, async (client) => {
     for (const name of ['kept', 'deleted'])
       files.push(await upload(edge.node, ann, Buffer.from(name), { name }))
     client.send({ t: 'send', channel, id: 'files', body: 'see', files })
     client.send({ t: 'edit', channel, id: 'edit', seq, body: 'berth 5' })
-    for (const wanted of ['files', 'edit']) await client.next('pending', ({ id }) => id === wanted)
+    client.send({ t: 'edit', channel, id: 'ended', seq: laterSeq, body: 'crane 2' })
+    for (const wanted of ['files', 'edit', 'ended']) await client.next('pending', ({ id }) => id === wanted)
+    await atCore.remove(channel, seq)
   })
   const db = new Database(join(core.dataDir, 'cluster.db'), { readonly: true })
   expect(db.prepare(undeliveredFilesSql).pluck().all()).toEqual(files)
   db.close()
   const api = core.api(ann.token)
   await api.files.remove.mutate({ id: files[1] ?? '' })
-  await atCore.remove(channel, seq)
-  expect(JSON.stringify(await api.messages.setAside.query())).toContain('no longer available')
+  await atCore.remove(channel, laterSeq)
+  expect(await api.messages.setAside.query()).toMatchObject([
+    { id: 'files', reason: expect.stringContaining('no longer available') },
+    { id: 'edit' },
+  ])
   expect(await api.messages.settle.mutate({ ids: ['files', 'edit'], post: true })).toEqual({ refused: [] })
   const entries = await entriesOf(channel)
   expect(entries.find(({ id }) => id === 'files')?.files).toMatchObject([{ name: 'kept' }])
