@@ -145,7 +145,7 @@ test('staff create and archive a channel in the chat, and a member manages it', 
   await expect(mia.page.getByRole('menuitem', { name: 'Remove from channel' })).toHaveCount(0)
   await mia.page.keyboard.press('Escape')
   await mia.page.getByRole('tab', { name: 'Members' }).press('ArrowLeft')
-  await expect(panel).toContainText('Ask an operator or owner to archive')
+  await expect(panel).toContainText('Ask an owner or security officer to archive')
   await panel.getByRole('button', { name: 'Edit topic' }).click()
   await mia.page.getByRole('textbox', { name: 'Topic' }).fill('Boarding times')
   await mia.page.getByRole('button', { name: 'Save', exact: true }).click()

@@ -101,7 +101,11 @@ function Actions({ detail }: AboutProps) {
         </ActionRow>
       )}
       {isManager(detail) && !detail.mayArchive && (
-        <p className={css.note}>{t`Ask an operator or owner to archive or unarchive this channel.`}</p>
+        <p className={css.note}>
+          {detail.source === 'equipment' && !detail.archived
+            ? t`This channel has equipment. Ask an owner or security officer to archive it.`
+            : t`Ask an operator or owner to archive or unarchive this channel.`}
+        </p>
       )}
     </div>
   )

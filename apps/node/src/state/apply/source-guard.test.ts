@@ -10,7 +10,8 @@ import { assignedChannels } from '../program-channels.ts'
 import { anna, helpdesk, operator, SourceSite, security } from '../source-fixture.ts'
 
 const device = { can: ['post', 'device'], networks: ['10.0.0.1'] }
-const disconnected = 'Disconnected panel from this channel. No further alarms are passed on.'
+const disconnected = (by: string, source = 'panel') =>
+  `${by} disconnected ${source} from this channel. No further alarms are passed on.`
 const withHeartbeat = (site: SourceSite, program: string) =>
   site.run('token.setHeartbeat', { program, expectEveryMs: 60_000 })
 const assigned = (site: SourceSite, id: string) =>
@@ -108,7 +109,7 @@ describe('disconnecting a source', () => {
     expect(contentOf(site.directory)).toEqual(contentOf(storedDirectory(site.db)))
 
     site.run(way.command, way.payload(ids), security)
-    expect(site.notices(ids.fire)).toEqual([...notices, disconnected])
+    expect(site.notices(ids.fire)).toEqual([...notices, disconnected('sam')])
     const seq = site.record(ids.fire).head
     for (const t of ['edit', 'delete'])
       expect(site.perform(anna.id, ids.fire, { t, seq, ...(t === 'edit' && { body: 'x' }) })).not.toBe('done')
@@ -140,14 +141,14 @@ describe('disconnecting a source', () => {
     site.machine.load()
     site.run('edge.shown', { edge, session: site.sessionOf(panel) })
     site.run('edge.remove', { id: edge, isLost: true }, operator)
-    expect(site.notices(fire)).toEqual([disconnected])
+    expect(site.notices(fire)).toEqual([disconnected('otto')])
   })
 
   test('by erasure tells the channel without the name', () => {
     using site = new SourceSite()
     const { fire, panel } = withPanel(site)
     site.run('person.eraseAndKeepName', { id: panel })
-    expect(site.notices(fire)).toEqual([disconnected.replace('panel', 'an erased program')])
+    expect(site.notices(fire)).toEqual([disconnected('Olga', 'an erased program')])
   })
 
   test.each<[string, object, ((site: SourceSite, program: string, channel: string) => unknown)?]>([
@@ -228,7 +229,7 @@ describe('disconnecting a source', () => {
         site.run('channel.archive', { id: fire, archived }, archived ? owner : operator)
         expect(alerts()).toEqual(archived ? ['alert program-unassigned:panel'] : [])
       }
-      expect(site.notices(fire)).toEqual([disconnected, 'Connected panel to this channel.'])
+      expect(site.notices(fire)).toEqual([disconnected('Olga'), 'otto connected panel to this channel.'])
       site.run('channel.removeMembers', { id: fire, members: [panel], groups: [], byRole: true })
       expect(alerts()).toEqual(['alert program-unassigned:panel'])
       site.run('token.revoke', { program: panel }, helpdesk)
@@ -265,10 +266,10 @@ describe('subscribing to a source', () => {
     withHeartbeat(site, camera)
     site.add(gate, [camera], security)
     site.run('token.setHeartbeat', { program: camera, expectEveryMs: null })
-    const removed = 'Removed the heartbeat of camera. A missing heartbeat no longer raises an alarm.'
+    const removed = 'Olga removed the heartbeat of camera. A missing heartbeat no longer raises an alarm.'
     expect([site.notices(vault), site.notices(gate)]).toEqual([
-      ['Connected camera to another channel, whose members now receive the same alarms.', removed],
-      ['Connected camera to this channel.', removed],
+      ['sam connected camera to another channel, whose members now receive the same alarms.', removed],
+      ['sam connected camera to this channel.', removed],
     ])
   })
 })
@@ -321,7 +322,7 @@ describe('alerts and heartbeat alarms', () => {
       { version: site.directory.settings.version('alerts.config'), id: 'rule' },
       operator,
     )
-    expect(site.notices(ops)).toEqual([disconnected.replace('panel', 'Holdfast alerts')])
+    expect(site.notices(ops)).toEqual([disconnected('otto', 'Holdfast alerts')])
   })
 
   test('a manager may silence a heartbeat for maintenance, but deletes its alarm only once it is cleared', () => {

@@ -1,5 +1,5 @@
 /** Tells a channel when the sources that reach it change. */
-import { joinTexts, msg, type NodeText, personValue } from '@holdfast/api/contract/node-text'
+import { joinTexts, msg, type NodeText, personValue, type TypedValue } from '@holdfast/api/contract/node-text'
 import type { Applying } from '../applying.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import { append, writtenByNode } from './entries.ts'
@@ -8,12 +8,14 @@ const namesPerNotice = 5
 
 /** No text names another channel, which may be private. */
 const texts = {
-  connected: (names) => msg`Connected ${names} to this channel.`,
-  disconnected: (names) => msg`Disconnected ${names} from this channel. No further alarms are passed on.`,
-  shared: (names) => msg`Connected ${names} to another channel, whose members now receive the same alarms.`,
-  unmonitored: (names) =>
-    msg`Removed the heartbeat of ${names}. A missing heartbeat no longer raises an alarm.`,
-} satisfies Record<string, (names: NodeText) => NodeText>
+  connected: (actor, names) => msg`${actor} connected ${names} to this channel.`,
+  disconnected: (actor, names) =>
+    msg`${actor} disconnected ${names} from this channel. No further alarms are passed on.`,
+  shared: (actor, names) =>
+    msg`${actor} connected ${names} to another channel, whose members now receive the same alarms.`,
+  unmonitored: (actor, names) =>
+    msg`${actor} removed the heartbeat of ${names}. A missing heartbeat no longer raises an alarm.`,
+} satisfies Record<string, (actor: TypedValue | string, names: NodeText) => NodeText>
 
 export interface RouteChange {
   channel: ChannelRecord
@@ -44,7 +46,10 @@ export function announceRouteChanges(
       person: by ?? program,
       clientId: ['source', applying.auditSeq, channel.no, channel.head].join('-'),
       kind: 'notice',
-      ...writtenByNode(applying, texts[change](namesOf(group.map((each) => each.program)))),
+      ...writtenByNode(
+        applying,
+        texts[change](by ? personValue(by) : 'Holdfast', namesOf(group.map((each) => each.program))),
+      ),
     })
   }
 }
