@@ -82,8 +82,8 @@ export const programOperations = {
   /** A new program reports a failure, which only its assigned channel may show. */
   async subscribeToHeartbeat(f) {
     const [home, other] = [get(f.model.channels, deviceChannel), otherChannel(f)]
-    const [keeper, outsider] = [await appoint(f, home, 'manager'), await appoint(f, other, 'manager')]
-    if (!keeper || !outsider) return null
+    const outsider = await appoint(f, other, 'manager')
+    if (!outsider) return null
     const [{ tokens }, name, marker] = [f.as(staff.owner), `camera-${f.model.clock}`, f.newMarker()]
     const { token } = await tokens.create.mutate({
       name,
@@ -96,12 +96,23 @@ export const programOperations = {
       f.core.http().call(`/api/v1/heartbeat/${token}${suffix}`, { method: 'POST', body })
     await beat('/fail', textOf(marker))
     const { seq } = await stored(f, staff.owner, home.name, marker)
-    addMessage(f.model, { channel: home.name, sender: name, markers: [marker], seq })
-    const isDeleted = await performAs(f, keeper, home.name, { t: 'delete', seq })
-    judge(f, `${keeper} deletes the heartbeat alarm ${marker}`, false, isDeleted)
+    addMessage(f.model, { channel: home.name, sender: name, markers: [marker], seq, alarm: 'closed' })
     await performAs(f, staff.owner, home.name, { t: 'acknowledge', seq })
     await beat('')
     await stored(f, staff.owner, home.name, `${name} has reported a success`)
     return `${outsider} adds ${name} to ${other.name}, and it reports ${marker}`
   },
 } satisfies Record<string, Operation>
+
+/** It waits for the shortest heartbeat interval, so it runs only once. */
+export async function deleteHeartbeatAlarm(f: Facility): Promise<string> {
+  const [{ tokens }, name] = [f.as(staff.owner), 'dead-sensor']
+  const manager = await appoint(f, get(f.model.channels, deviceChannel), 'manager')
+  if (!manager) return 'no member is signed in'
+  await tokens.create.mutate({ name, channels: [deviceChannel], can: ['post'], expectEveryMs: 10_000 })
+  const { seq } = await stored(f, staff.owner, deviceChannel, `Heartbeat missing: ${name}`)
+  const isDone = await performAs(f, manager, deviceChannel, { t: 'delete', seq })
+  await performAs(f, staff.owner, deviceChannel, { t: 'acknowledge', seq })
+  await tokens.setHeartbeat.mutate({ program: name, expectEveryMs: null })
+  return judge(f, `${manager} deletes the alarm of ${name}`, false, isDone)
+}

@@ -16,7 +16,7 @@ import { cancelAlarms, messageOperations, sendAtSite, sendToAll } from './messag
 import { addMessage, type Credential, type Model, readableMarkers } from './model.ts'
 import type { Operation } from './operation.ts'
 import { type Probe, probes } from './probes.ts'
-import { programOperations } from './program-operations.ts'
+import { deleteHeartbeatAlarm, programOperations } from './program-operations.ts'
 import { observe, type Place, type Reader, settles } from './reader.ts'
 import { Streams } from './streams.ts'
 import { sweep } from './sweep.ts'
@@ -26,7 +26,12 @@ const plan = { rounds: 12, changesPerRound: 5, writesPerRound: 3, dutyChangesPer
 const { history, queryFrame, sync, previews, download, pagerPoll } = probes
 const edgeProbes = { history, queryFrame, sync, previews, download, pagerPoll }
 const changes = { ...membershipOperations, ...accountOperations }
-const endings = { rejectQueuedMessage, eraseVisitor, expireChannels, expireDirectConversations }
+const endings = {
+  rejectQueuedMessage,
+  eraseVisitor,
+  expireChannels,
+  expireDirectConversations,
+}
 export const operationNames = [
   ...Object.keys({
     ...changes,
@@ -36,6 +41,7 @@ export const operationNames = [
     ...programOperations,
     ...endings,
   }),
+  'deleteHeartbeatAlarm',
   'outage',
   'wrongClock',
   'removeEdge',
@@ -194,6 +200,8 @@ class Run {
       await Promise.all([this.#probe(this.#core, probes), this.#probe(this.#edge, edgeProbes)])
     }
     await this.#probe(this.#core, { sweep })
+    // Its alarm has no marker, so no probe may follow. The data folders are purged while it waits.
+    if (!this.#skipped.includes('deleteHeartbeatAlarm')) this.#record(await deleteHeartbeatAlarm(f))
     await searchDataFolders(f)
   }
 
