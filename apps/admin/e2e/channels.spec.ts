@@ -139,7 +139,7 @@ test('staff create and archive a channel in the chat, and a member manages it', 
   })
   await mia.page.reload()
   await expect(panel.getByRole('listitem').filter({ hasText: 'ups-' })).toContainText('Equipment or program')
-  await expect(panel).toContainText('Only an owner or security officer can disconnect it.')
+  await expect(panel).toContainText('Only an administrator can disconnect it.')
   await panel.getByRole('button', { name: /^Manage ups-/ }).click()
   await expect(mia.page.getByRole('menuitemradio', { name: 'Manager' })).toBeVisible()
   await expect(mia.page.getByRole('menuitem', { name: 'Remove from channel' })).toHaveCount(0)

@@ -168,8 +168,6 @@ export interface Handling<P> {
   by: 'person' | 'node' | 'stranger'
   /** It is proposed only if every core node supports this feature. Absent if every version that may run in a cluster does. */
   feature?: Feature
-  /** It revokes the tokens that a thief may have, so it must succeed even if that disconnects a source. */
-  revokesExposedTokens?: true
 }
 
 /** The control commands of one noun, by their names. */

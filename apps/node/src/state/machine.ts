@@ -259,7 +259,7 @@ export class StateMachine {
     try {
       admitProposer(this.directory, name, actor)
       const value = handler.apply(applying, payload, actor)
-      guard.settle(actor, handler)
+      guard.settle(actor)
       this.db.exec('RELEASE control')
       return { value: value ?? null }
     } catch (error) {

@@ -60,44 +60,34 @@ export class SourceMarks {
     }
   }
 
-  /** For suspending a program, and for revoking its tokens. Neither applies to a built-in program. */
-  ofProgram(program: PersonRecord): SourceFacts {
-    return isBuiltIn(this.#state.directory, program.id) ? {} : this.#mark([program], () => true)
-  }
-
   ofMember(channel: ChannelRecord, member: PersonRecord): SourceFacts {
-    return this.#mark([member], (each) => each.id === channel.id)
+    return this.#mark(channel, [member])
   }
 
   /** For archiving. */
   ofChannel(channel: ChannelRecord): SourceFacts {
     const programs = this.#state.directory.programs().filter(({ no }) => channel.members.has(no))
-    return this.#mark(programs, (each) => each.id === channel.id)
+    return this.#mark(channel, programs)
   }
 
-  /** For removing the group from a channel, or a member from the group. Without either, for deleting the group. */
-  ofGroup(groupId: string, only: { channel?: ChannelRecord; member?: PersonRecord } = {}): SourceFacts {
+  /** For removing the group from the channel. */
+  ofGroup(channel: ChannelRecord, groupId: string): SourceFacts {
     const { directory } = this.#state
     const members = directory.groups.get(groupId)?.members
-    const programs = only.member ? [only.member] : directory.programs().filter(({ id }) => members?.has(id))
+    const programs = directory.programs().filter(({ id }) => members?.has(id))
     const sql = `SELECT groupId FROM channel_group JOIN group_member USING (groupId) WHERE channelId = ? AND personId = ?`
-    return this.#mark(programs, (channel, { id, no }) => {
-      if (channel.id !== (only.channel ?? channel).id || !channel.members.get(no)?.via) return false
-      return this.#state.all<{ groupId: string }>(sql, channel.id, id).every((row) => row.groupId === groupId)
-    })
+    const isOnlyThroughGroup = ({ id, no }: PersonRecord) =>
+      channel.members.get(no)?.via &&
+      this.#state.all<{ groupId: string }>(sql, channel.id, id).every((row) => row.groupId === groupId)
+    return this.#mark(channel, programs.filter(isOnlyThroughGroup))
   }
 
-  #mark(
-    programs: readonly PersonRecord[],
-    isAffected: (channel: ChannelRecord, program: PersonRecord) => boolean,
-  ): SourceFacts {
+  #mark(channel: ChannelRecord, programs: readonly PersonRecord[]): SourceFacts {
     const { directory } = this.#state
     const source = strictestSource(
-      programs.flatMap((program) =>
-        connectedChannels(directory, program)
-          .filter((channel) => isAffected(channel, program))
-          .map((channel) => sourceKindIn(this.#state, program, channel)),
-      ),
+      programs
+        .filter((program) => connectedChannels(directory, program).some(({ id }) => id === channel.id))
+        .map((program) => sourceKindIn(this.#state, program, channel)),
     )
     return source && coreSupports(directory, 'sourceGuard') ? { source } : {}
   }

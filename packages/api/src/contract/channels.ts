@@ -108,7 +108,7 @@ export interface ChannelFacts extends UserChannel {
 }
 
 /** Only `channels.listAll` and a channel's details have `source`, which concerns archiving. */
-export interface ChannelView extends ChannelFacts, SourceFacts {
+export interface ChannelView extends ChannelFacts {
   /** What to show: the name, or for a direct channel the people's names. */
   title: string
   lastAt: number | null
@@ -142,7 +142,7 @@ export interface ChannelMember extends SourceFacts {
   read: number
 }
 
-export interface ChannelDetail extends ChannelView {
+export interface ChannelDetail extends ChannelView, SourceFacts {
   members: ChannelMember[]
   groups: ({ id: string; name: string } & SourceFacts)[]
   /** Set when the caller may archive and unarchive it. */

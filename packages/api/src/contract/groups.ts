@@ -4,7 +4,6 @@ import * as z from 'zod'
 import { type Caller, type ListQuery, type Page, references } from './calls.ts'
 import { limits } from './limits.ts'
 import { idSchema, lineSchema, nameSchema } from './names.ts'
-import type { SourceFacts } from './permissions/sources.ts'
 
 export const groupCreate = z.object({
   name: nameSchema,
@@ -28,14 +27,14 @@ export const membersInput = z.object({
 })
 export type MembersInput = z.infer<typeof membersInput>
 
-export interface GroupView extends SourceFacts {
+export interface GroupView {
   id: string
   name: string
   description: string
   createdAt: number
   /** In a list for staff: the changes of its members that the caller may not make. Deleting the group counts as `remove`. */
   refusedChanges?: ('add' | 'remove')[]
-  members: ({ id: string; name: string; displayName: string } & SourceFacts)[]
+  members: { id: string; name: string; displayName: string }[]
 }
 
 export interface GroupsApi {

@@ -15,7 +15,6 @@ import {
   passwordSchema,
   roleSchema,
 } from './names.ts'
-import type { SourceFacts } from './permissions/sources.ts'
 import type { Role } from './policy.ts'
 
 export const namesQuery = z.object({ ids: z.array(idSchema).max(limits.listRows).optional() }).optional()
@@ -88,7 +87,7 @@ export interface CsvImport {
   skipped: { line: number; why: string }[]
 }
 
-export interface PersonView extends SourceFacts {
+export interface PersonView {
   id: string
   name: string
   displayName: string

@@ -8,7 +8,6 @@ import { limits } from './limits.ts'
 import { displayNameSchema, idSchema, nameSchema, type Priority, prioritySchema } from './names.ts'
 import { networkSchema } from './networks.ts'
 import { ackRequestSchema } from './operations.ts'
-import type { SourceFacts } from './permissions/sources.ts'
 import { type Ability, abilities } from './policy.ts'
 import { type SnmpUserView, snmpUser } from './snmp-users.ts'
 
@@ -136,7 +135,7 @@ export interface TokenView {
 }
 
 /** An account that comes in with tokens alone. */
-export interface ProgramView extends SourceFacts {
+export interface ProgramView {
   id: string
   name: string
   displayName: string

@@ -1,7 +1,6 @@
 'use client'
 
 import { setHeartbeatRefusal, snmpUserRefusal } from '@holdfast/api/contract/permissions/programs'
-import { mayDisconnect } from '@holdfast/api/contract/permissions/sources'
 import type { ProgramView } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -19,7 +18,6 @@ import { polling } from '../../../lib/connection/polling.ts'
 import { useRouter } from '../../../lib/failover/use-router.ts'
 import { formatExactDuration } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
-import { useUser } from '../../../session/use-permissions.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { AlarmRuleDialog } from '../../messaging/tokens/alarm-rule-dialog.tsx'
 import { HeartbeatDialog, HeartbeatStatus } from '../../messaging/tokens/heartbeat.tsx'
@@ -137,7 +135,6 @@ function End({ program: { status, tokens, isBuiltIn } }: { program: ProgramView 
 
 export function ProgramList() {
   const may = useAllowed()
-  const user = useUser()
   const router = useRouter()
   const programs = useQuery({
     ...trpc.tokens.list.queryOptions(),
@@ -178,7 +175,7 @@ export function ProgramList() {
     ...(may('tokens.setSnmpUser') && snmpUserRefusal(program) === null
       ? [{ title: t`SNMPv3 user…`, onClick: () => setSnmpDevice(program) }]
       : []),
-    ...(may('tokens.revoke') && program.tokens.length > 0 && mayDisconnect(user, program)
+    ...(may('tokens.revoke') && program.tokens.length > 0
       ? [{ title: t`Revoke…`, onClick: () => setRevoking(program) }]
       : []),
   ]

@@ -2,7 +2,6 @@
 
 import type { GroupView } from '@holdfast/api/contract/groups'
 import { limits } from '@holdfast/api/contract/limits'
-import { mayDisconnect } from '@holdfast/api/contract/permissions/sources'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Button, Content, Flex, Skeleton, StackItem, Title } from '@patternfly/react-core'
@@ -17,7 +16,6 @@ import type { Column } from '../../../components/tables/data-table.tsx'
 import { SearchedTable } from '../../../components/tables/searched-table.tsx'
 import { api, trpc } from '../../../lib/api.ts'
 import { paths } from '../../../lib/paths.ts'
-import { useUser } from '../../../session/use-permissions.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { TargetHistory } from '../../audit/log/target-history.tsx'
 import { GroupAddMembers, GroupEdit } from './group-dialogs.tsx'
@@ -55,7 +53,6 @@ type Member = GroupView['members'][number]
 
 function Group({ group, onRemoved }: { group: GroupView; onRemoved: () => void }) {
   const may = useAllowed()
-  const user = useUser()
   const accepts = (change: 'add' | 'remove') => !group.refusedChanges?.includes(change)
   const toasts = useToasts()
   const [dialog, setDialog] = useState<'add' | 'edit' | 'remove' | null>(null)
@@ -75,7 +72,6 @@ function Group({ group, onRemoved }: { group: GroupView; onRemoved: () => void }
       modifier: 'fitContent',
       cell: (member) =>
         may('groups.removeMembers') &&
-        mayDisconnect(user, member) &&
         accepts('remove') && (
           <Button
             variant="plain"
@@ -105,7 +101,7 @@ function Group({ group, onRemoved }: { group: GroupView; onRemoved: () => void }
             <Trans>Edit…</Trans>
           </Button>
         )}
-        {may('groups.remove') && mayDisconnect(user, group) && accepts('remove') && (
+        {may('groups.remove') && accepts('remove') && (
           <Button size="sm" variant="secondary" isDanger onClick={() => setDialog('remove')}>
             <Trans>Remove…</Trans>
           </Button>

@@ -1,8 +1,6 @@
 'use client'
 
 import type { GroupView } from '@holdfast/api/contract/groups'
-import type { User } from '@holdfast/api/contract/permissions/facts'
-import { mayDisconnect } from '@holdfast/api/contract/permissions/sources'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Button } from '@patternfly/react-core'
@@ -20,7 +18,6 @@ import { useTableFilters } from '../../../components/tables/use-table-filters.ts
 import { api, trpc } from '../../../lib/api.ts'
 import { formatNumber } from '../../../lib/format.ts'
 import { refreshPeople } from '../../../live/people/refresh.ts'
-import { useUser } from '../../../session/use-permissions.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { GroupCreate } from './group-dialogs.tsx'
 
@@ -61,7 +58,7 @@ const csv: CsvColumns<GroupView> = {
   id: (row) => row.id,
 }
 
-const remove = (user: User): BulkAction<GroupView> => ({
+const remove: BulkAction<GroupView> = {
   key: 'remove',
   title: t`Remove`,
   question: (count) => plural(count, { one: 'Remove # group?', other: 'Remove # groups?' }),
@@ -69,12 +66,10 @@ const remove = (user: User): BulkAction<GroupView> => ({
     <p>{t`People who are in a channel only through these groups lose access to that channel. Their accounts are not affected.`}</p>
   ),
   isDanger: true,
-  skip: (group) =>
-    group.refusedChanges?.includes('remove') || !mayDisconnect(user, group)
-      ? t`Your role cannot remove this group.`
-      : null,
+  skip: ({ refusedChanges }) =>
+    refusedChanges?.includes('remove') ? t`Your role cannot remove this group.` : null,
   run: ({ id }) => api.groups.remove.mutate({ id }),
-})
+}
 
 interface GroupsTableProps {
   selectedId: string | null
@@ -83,7 +78,6 @@ interface GroupsTableProps {
 
 export function GroupsTable({ selectedId, onSelect }: GroupsTableProps) {
   const may = useAllowed()
-  const user = useUser()
   const [isCreating, setIsCreating] = useState(false)
   const { filters, change, query, table } = useTableFilters({ text: '' })
   const list = useQuery(trpc.groups.list.queryOptions(query, { placeholderData: keepPreviousData }))
@@ -103,7 +97,7 @@ export function GroupsTable({ selectedId, onSelect }: GroupsTableProps) {
         onOpen={(row) => onSelect(row.id)}
         openKey={selectedId}
         bulk={{
-          actions: may('groups.remove') ? [remove(user)] : [],
+          actions: may('groups.remove') ? [remove] : [],
           nameOf: (row) => row.name,
           filters: query.text,
           loadPage,

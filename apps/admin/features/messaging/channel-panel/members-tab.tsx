@@ -93,7 +93,7 @@ export function MembersTab({ detail }: Pick<MembersProps, 'detail'>) {
               {member.isSuspended && <small>{t`Suspended`}</small>}
               {member.via !== null && <small>{t`Through the group ${{ group: member.via }}`}</small>}
               {mayManage && member.source === 'equipment' && !mayDisconnect(user, member) && (
-                <small>{t`Only an owner or security officer can disconnect it.`}</small>
+                <small>{t`Only an administrator can disconnect it.`}</small>
               )}
               {member.isUnassigned && (
                 <small>{t`Does not use this channel until an owner or security officer adds it.`}</small>

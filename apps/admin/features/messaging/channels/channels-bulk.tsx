@@ -1,6 +1,4 @@
 import type { ChannelView } from '@holdfast/api/contract/channels'
-import type { User } from '@holdfast/api/contract/permissions/facts'
-import { mayDisconnect } from '@holdfast/api/contract/permissions/sources'
 import { plural, t } from '@lingui/core/macro'
 import type { BulkAction } from '../../../components/bulk/bulk.ts'
 import { type CsvColumns, csvTime } from '../../../components/tables/export-button.tsx'
@@ -8,7 +6,7 @@ import { api } from '../../../lib/api.ts'
 import { archiveEffects } from './channel-archive.tsx'
 
 /** Each key is the action's row in the policy table. */
-export const channelActions = (user: User): BulkAction<ChannelView>[] => [
+export const channelActions: BulkAction<ChannelView>[] = [
   {
     key: 'channels.archive',
     title: t`Archive`,
@@ -18,12 +16,7 @@ export const channelActions = (user: User): BulkAction<ChannelView>[] => [
         {t`Archived channels are read-only. Members can still read and search them.`} {archiveEffects}
       </p>
     ),
-    skip: (channel) =>
-      channel.archived
-        ? t`The channel is already archived.`
-        : mayDisconnect(user, channel)
-          ? null
-          : t`Only an owner or security officer can disconnect its equipment.`,
+    skip: ({ archived }) => (archived ? t`The channel is already archived.` : null),
     run: ({ id }) => api.channels.archive.mutate({ id }),
   },
   {

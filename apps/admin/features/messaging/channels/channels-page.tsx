@@ -2,7 +2,6 @@
 
 import type { ChannelView } from '@holdfast/api/contract/channels'
 import { importRefusal, makeDefaultRefusal } from '@holdfast/api/contract/permissions/channels'
-import { mayDisconnect } from '@holdfast/api/contract/permissions/sources'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import {
@@ -39,7 +38,6 @@ import { useSelectedId } from '../../../lib/navigation/use-selected-id.ts'
 import { paths } from '../../../lib/paths.ts'
 import { kindTexts } from '../../../live/channels/channel-looks.tsx'
 import { detailInput } from '../../../live/channels/member-pages.ts'
-import { useUser } from '../../../session/use-permissions.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { TargetHistory } from '../../audit/log/target-history.tsx'
 import { ChannelArchive } from './channel-archive.tsx'
@@ -106,7 +104,6 @@ const columns: Column<ChannelView>[] = [
 
 export function ChannelsPage() {
   const may = useAllowed()
-  const user = useUser()
   const toasts = useToasts()
   const [selectedId, select] = useSelectedId()
   const [withArchived, setWithArchived] = useState(false)
@@ -143,7 +140,7 @@ export function ChannelsPage() {
     ...(may('channels.setDefault') && (row.isDefault || makeDefaultRefusal(row) === null)
       ? [{ title: row.isDefault ? t`Remove default…` : t`Make default…`, onClick: () => setDefaulting(row) }]
       : []),
-    ...(may('channels.archive') && !row.archived && mayDisconnect(user, row)
+    ...(may('channels.archive') && !row.archived
       ? [{ title: t`Archive…`, onClick: () => setArchiving(row) }]
       : []),
     ...(may('messages.export') && row.joined
@@ -249,7 +246,7 @@ export function ChannelsPage() {
           openKey={selectedId}
           actions={act}
           bulk={{
-            actions: channelActions(user).filter(({ key }) => may(key)),
+            actions: channelActions.filter(({ key }) => may(key)),
             nameOf: (row) => row.title,
             filters: wanted,
             loadPage,

@@ -236,8 +236,8 @@ export const edgeHandlers = {
   'edge.invite': { apply: invite, by: 'person' },
   'edge.join': { apply: join, by: 'node' },
   'edge.met': { apply: met, by: 'node' },
-  'edge.shown': { apply: shown, by: 'node', revokesExposedTokens: true },
+  'edge.shown': { apply: shown, by: 'node' },
   'edge.offlineUsers': { apply: offlineUsers, by: 'node' },
   'edge.line': { apply: line, by: 'person' },
-  'edge.remove': { apply: remove, by: 'person', revokesExposedTokens: true },
+  'edge.remove': { apply: remove, by: 'person' },
 } satisfies Handlers

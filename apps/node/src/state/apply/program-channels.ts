@@ -1,5 +1,5 @@
 /** Keeps the list of each program's assigned channels; see `../program-channels.ts`. */
-import { controlsSource } from '@holdfast/api/contract/permissions/sources'
+import { maySpeakForServices } from '@holdfast/api/contract/policy'
 import type { Applying } from '../applying.ts'
 import { isBuiltIn } from '../built-in-programs.ts'
 import type { Actor } from '../commands.ts'
@@ -45,7 +45,7 @@ export function assignChannel(
   const key = `program.channels.${program.id}` as const
   const assigned = directory.settings.get(key)
   const by = directory.people.get(actor.id)
-  if (assigned === null || assigned.includes(channel.id) || !(by && controlsSource(by, 'equipment'))) return
+  if (assigned === null || assigned.includes(channel.id) || !(by && maySpeakForServices(by.role))) return
   const history: History = { directory, all: (sql, ...args) => applying.all(sql, ...args) }
   const groups = history.all<{ groupId: string }>(
     'SELECT groupId FROM channel_group WHERE channelId = ?',

@@ -37,46 +37,42 @@ type Ids = ReturnType<typeof withPanel>
 interface Way {
   command: string
   payload: (ids: Ids) => object
-  /** Somebody who may use the command on anything but a source. */
+  /** Staff whom 0.4.0 allowed to use the command. */
   by: Actor
-  /** The fact by which a page hides its control. */
-  mark: (site: SourceSite, ids: Ids) => SourceFacts
+  /** The fact by which a page hides its control from a manager. Absent: only staff have the control. */
+  mark?: (site: SourceSite, ids: Ids) => SourceFacts
   isGrouped?: true
 }
 const ofMember: Way['mark'] = (site, { fire, panel }) =>
   site.marks.ofMember(site.record(fire), site.person(panel))
-const ofProgram: Way['mark'] = (site, { panel }) => site.marks.ofProgram(site.person(panel))
 const removal = ({ fire, panel }: Ids) => ({ id: fire, members: [panel], groups: [], byRole: false })
 const account = ({ panel }: Ids) => ({ id: panel })
 
 const ways: Record<string, Way> = {
-  'removing it': { command: 'channel.removeMembers', payload: removal, by: anna, mark: ofMember },
-  'removing it by role': { command: 'channel.removeMembers', payload: removal, by: operator, mark: ofMember },
+  'removing it': { command: 'channel.removeMembers', payload: removal, by: operator, mark: ofMember },
   'demoting it': {
     command: 'channel.setMemberRole',
     payload: ({ fire, panel }) => ({ id: fire, person: panel, role: 'member', byRole: false }),
-    by: anna,
+    by: operator,
     mark: ofMember,
   },
   'removing its group': {
     command: 'channel.removeMembers',
     payload: ({ fire, group }) => ({ id: fire, members: [], groups: [group], byRole: false }),
-    by: anna,
-    mark: (site, { fire, group }) => site.marks.ofGroup(group, { channel: site.record(fire) }),
+    by: operator,
+    mark: (site, { fire, group }) => site.marks.ofGroup(site.record(fire), group),
     isGrouped: true,
   },
   'removing it from its group': {
     command: 'group.removeMembers',
     payload: ({ panel, group }) => ({ id: group, members: [panel] }),
     by: operator,
-    mark: (site, { panel, group }) => site.marks.ofGroup(group, { member: site.person(panel) }),
     isGrouped: true,
   },
   'deleting its group': {
     command: 'group.remove',
     payload: ({ group }) => ({ id: group }),
     by: operator,
-    mark: (site, { group }) => site.marks.ofGroup(group),
     isGrouped: true,
   },
   'archiving its channel': {
@@ -85,31 +81,31 @@ const ways: Record<string, Way> = {
     by: operator,
     mark: (site, { fire }) => site.marks.ofChannel(site.record(fire)),
   },
-  'suspending it': { command: 'person.suspend', payload: account, by: helpdesk, mark: ofProgram },
-  'ending its sessions': { command: 'person.endSessions', payload: account, by: helpdesk, mark: ofProgram },
+  'suspending it': { command: 'person.suspend', payload: account, by: helpdesk },
+  'ending its sessions': { command: 'person.endSessions', payload: account, by: helpdesk },
   'revoking its token': {
     command: 'token.revoke',
     payload: ({ panel }) => ({ program: panel }),
     by: helpdesk,
-    mark: ofProgram,
   },
 }
 
 describe('disconnecting a source', () => {
-  test.each(Object.entries(ways))('by %s needs the right to assign it, and tells the channel', (_, way) => {
+  test.each(Object.entries(ways))('by %s is left to staff, and tells the channel', (_, way) => {
     using site = new SourceSite()
     const ids = withPanel(site, way.isGrouped)
     site.raise(ids.panel, ids.fire, 'smoke')
     const [rows, notices] = [rowsOf(site.db, ['applied']), site.notices(ids.fire)]
-    const offered = [way.by, security].map(({ id }) => mayDisconnect(site.person(id), way.mark(site, ids)))
-    expect(offered).toEqual([false, true])
+    const mark = way.mark?.(site, ids)
+    if (mark)
+      expect([anna, way.by].map(({ id }) => mayDisconnect(site.person(id), mark))).toEqual([false, true])
 
-    expect(site.attempt(way.command, way.payload(ids), way.by)).toBe('forbidden')
+    expect(site.attempt(way.command, way.payload(ids), anna)).toBe('forbidden')
     expect(rowsOf(site.db, ['applied'])).toEqual(rows)
     expect(contentOf(site.directory)).toEqual(contentOf(storedDirectory(site.db)))
 
-    site.run(way.command, way.payload(ids), security)
-    expect(site.notices(ids.fire)).toEqual([...notices, disconnected('sam')])
+    site.run(way.command, way.payload(ids), way.by)
+    expect(site.notices(ids.fire)).toEqual([...notices, disconnected(site.person(way.by.id).displayName)])
     const seq = site.record(ids.fire).head
     for (const t of ['edit', 'delete'])
       expect(site.perform(anna.id, ids.fire, { t, seq, ...(t === 'edit' && { body: 'x' }) })).not.toBe('done')
@@ -119,7 +115,7 @@ describe('disconnecting a source', () => {
     using site = new SourceSite()
     site.setVersion('0.4.0')
     const ids = withPanel(site, way.isGrouped)
-    expect(way.mark(site, ids)).toEqual({})
+    expect(way.mark?.(site, ids) ?? {}).toEqual({})
     site.run(way.command, way.payload(ids), way.by)
     expect(site.notices(ids.fire)).toEqual([])
   })
@@ -191,7 +187,7 @@ describe('disconnecting a source', () => {
     expect(site.perform(bot, log, { t: 'send', body: 'Build passed' })).toBe('done')
     remove(site.channel('lounge', { members: [panel] }), [panel])
     site.add(fire, [panel])
-    expect(site.marks.ofGroup(group)).toEqual({})
+    expect(site.marks.ofGroup(site.record(fire), group)).toEqual({})
     remove(fire, [], [group])
   })
 

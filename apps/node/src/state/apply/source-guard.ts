@@ -10,7 +10,7 @@
 
 import { demand } from '@holdfast/api/contract/permissions/refusal'
 import { disconnectRefusal, type SourceKind } from '@holdfast/api/contract/permissions/sources'
-import type { Applying, Handling } from '../applying.ts'
+import type { Applying } from '../applying.ts'
 import { isBuiltIn } from '../built-in-programs.ts'
 import type { Actor } from '../commands.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
@@ -52,14 +52,14 @@ export class SourceGuard {
   }
 
   /** @throws HoldfastError `forbidden` */
-  settle(actor: Actor, { revokesExposedTokens }: Pick<Handling<never>, 'revokesExposedTokens'>): void {
+  settle(actor: Actor): void {
     const { directory } = this.#applying
     const previous = [...this.#before.values()].filter((each) => each !== null)
     if (previous.length === 0 || !coreSupports(directory, 'sourceGuard')) return
     const by = directory.people.get(actor.id)
     const changes = previous
       .sort((a, b) => a.program.no - b.program.no)
-      .flatMap((before) => this.#compare(before, revokesExposedTokens ? undefined : by))
+      .flatMap((before) => this.#compare(before, by))
     announceRouteChanges(this.#applying, changes, by)
   }
 
@@ -95,7 +95,7 @@ export class SourceGuard {
     }
   }
 
-  /** @param by undefined: the command needs no right, for example because the node itself has proposed it */
+  /** @param by undefined: the node itself has proposed the command */
   #compare(before: Routing, by: PersonRecord | undefined): RouteChange[] {
     const after = this.#routingOf(before.program.id) ?? { ...before, routes: new Map<string, Route>() }
     const { program } = after

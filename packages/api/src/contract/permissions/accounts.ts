@@ -11,7 +11,6 @@ import {
 } from '../policy.ts'
 import { isActive, type User } from './facts.ts'
 import { conflict, forbidden, type Refusal } from './refusal.ts'
-import { disconnectRefusal, type SourceFacts } from './sources.ts'
 
 /** The account that is acted on. */
 export interface Account {
@@ -20,7 +19,7 @@ export interface Account {
   role: Role
 }
 
-export interface AccountFacts extends Account, SourceFacts {
+export interface AccountFacts extends Account {
   kind: 'person' | 'service'
   status: 'active' | 'suspended' | 'erased'
   isProgram: boolean
@@ -93,13 +92,12 @@ const rules: Record<AccountAction, AccountRule> = {
     rankRefusal(user, account) ??
     (user.id === account.id ? forbidden(msg`Remove your own second factors under My account.`) : null) ??
     (account.factors.length === 0 ? conflict(msg`${account.name} has no second factor.`) : null),
-  endSessions: (user, account) => ownOrRank(user, account) ?? disconnectRefusal(user, account),
+  endSessions: ownOrRank,
   unlock: rankRefusal,
   suspend: (user, account) =>
     rankRefusal(user, account) ??
     (account.status === 'active' ? null : conflict(msg`${account.name} is already suspended.`)) ??
-    builtInRefusal(account) ??
-    disconnectRefusal(user, account),
+    builtInRefusal(account),
   resume: (user, account) =>
     rankRefusal(user, account) ??
     (account.status === 'suspended' ? null : conflict(msg`${account.name} is not suspended.`)),

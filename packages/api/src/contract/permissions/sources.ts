@@ -1,10 +1,11 @@
 /**
  * Who may stop, divert or subscribe to the alarms of a source. The node guards the effect, whichever call would have it
- * (`state/apply/source-guard.ts`), and marks each record whose removal, archiving or suspension has that effect with `source`.
+ * (`state/apply/source-guard.ts`), and marks each record whose removal or archiving has that effect with `source`.
  */
 import type { ChannelKind, MemberRole } from '../names.ts'
 import { msg } from '../node-text.ts'
-import { allowed, maySpeakForServices } from '../policy.ts'
+import { allowed } from '../policy.ts'
+import { staff } from '../policy-rule.ts'
 import type { User } from './facts.ts'
 import { conflict, forbidden, type Refusal } from './refusal.ts'
 
@@ -18,12 +19,12 @@ export interface SourceFacts {
 
 type Holder = Pick<User, 'role'>
 
-/** The right to connect a source is also the right to disconnect it. */
-export const controlsSource = ({ role }: Holder, kind: SourceKind): boolean =>
-  kind === 'alerts' ? allowed('alerts.saveRule', role) : maySpeakForServices(role)
-
-export const mayDisconnect = (user: Holder, { source }: SourceFacts): boolean =>
-  source === undefined || controlsSource(user, source)
+/**
+ * All staff could stop equipment by revoking its token or archiving its channel, so all may disconnect it in any way. Connecting it to
+ * a channel shows its alarms there, and needs `maySpeakForServices`.
+ */
+export const mayDisconnect = ({ role }: Holder, { source }: SourceFacts): boolean =>
+  source === undefined || (source === 'alerts' ? allowed('alerts.saveRule', role) : staff.includes(role))
 
 /** The kind whose right covers all these sources. */
 export const strictestSource = (kinds: readonly (SourceKind | undefined)[]): SourceKind | undefined =>
@@ -38,7 +39,7 @@ export function disconnectRefusal(user: Holder, facts: SourceFacts & { name: str
   if (mayDisconnect(user, facts)) return null
   if (facts.source === 'alerts') return keepsAlerts
   return forbidden(
-    msg`This would disconnect ${facts.name} from a channel, which only an owner or security officer may do. For maintenance, silence the source instead.`,
+    msg`This would disconnect ${facts.name} from a channel, which only an administrator may do. For maintenance, silence the source instead.`,
   )
 }
 
@@ -67,7 +68,7 @@ export const mayGiveRole = (
  * mute, so a silence of them needs the same right.
  */
 export const silenceRefusal = (user: Holder, { source }: SourceFacts): Refusal | null =>
-  source === 'alerts' && !controlsSource(user, source) ? keepsAlerts : null
+  source === 'alerts' && !mayDisconnect(user, { source }) ? keepsAlerts : null
 
 export const heartbeatRemedy = msg`A heartbeat alarm ends when its source sends again. Acknowledge it, start maintenance, or remove the heartbeat.`
 

@@ -34,7 +34,6 @@ import { nameOrder } from '../../../state/directory-indexes.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
 import { groupFactsOf } from '../../../state/group-facts.ts'
 import { providersOf } from '../../../state/identities/identity.ts'
-import { SourceMarks } from '../../../state/sources.ts'
 import { lookAlikesIn, lookHash, refuseLookAlike } from '../../../trust/look-alikes.ts'
 import { checkPassword } from '../../../trust/password-rules.ts'
 import type { Passwords } from '../../../trust/passwords.ts'
@@ -59,11 +58,9 @@ export interface PeopleOptions {
 /** People: who may sign in and as what. */
 export class PeopleService {
   private readonly o: PeopleOptions
-  private readonly sources: SourceMarks
 
   constructor(options: PeopleOptions) {
     this.o = options
-    this.sources = new SourceMarks(options.directory, options.db)
   }
 
   async list(query: PeopleQuery, caller: Caller): Promise<Page<PersonView>> {
@@ -266,7 +263,6 @@ export class PeopleService {
       kind,
       isProgram: person.can !== null,
       ...(person.can !== null && isBuiltInSender(this.o.directory, id) && { isBuiltIn: true }),
-      ...(isTold && this.sources.ofProgram(person)),
       status,
       mustChange: isTold && person.mustChange,
       factors: isTold ? [...person.factors] : [],
@@ -298,10 +294,8 @@ export class PeopleService {
 export class GroupsService {
   private readonly directory: Directory
   private readonly proposer: Proposer
-  private readonly sources: SourceMarks
 
-  constructor(directory: Directory, proposer: Proposer, db: Database.Database) {
-    this.sources = new SourceMarks(directory, db)
+  constructor(directory: Directory, proposer: Proposer) {
     this.directory = directory
     this.proposer = proposer
   }
@@ -383,15 +377,13 @@ export class GroupsService {
     const members = [...group.members].flatMap((id) => {
       const person = this.directory.people.get(id)
       if (person === undefined) return []
-      const source = person.can && this.sources.ofGroup(group.id, { member: person })
-      return [{ id, name: person.name, displayName: person.displayName, ...source }]
+      return [{ id, name: person.name, displayName: person.displayName }]
     })
     return {
       id: group.id,
       name: group.name,
       description: group.description,
       createdAt: group.createdAt,
-      ...this.sources.ofGroup(group.id),
       members: members.sort((a, b) => (a.name < b.name ? -1 : 1)),
     }
   }
@@ -423,7 +415,7 @@ export const peoplePart = (o: Omit<PeopleOptions, 'devices'>): Part => ({
   isEverywhere: true,
   api: {
     people: new PeopleService({ ...o, devices: new DeviceQueries(o.db, o.presence) }),
-    groups: new GroupsService(o.directory, o.proposer, o.db),
+    groups: new GroupsService(o.directory, o.proposer),
   },
 })
 

@@ -88,7 +88,7 @@ export class ChannelsService implements Part {
         (query.archived === undefined || (c.archivedAt !== null) === query.archived),
     )
     return {
-      rows: rows.map((row) => ({ ...row, ...this.views.sources.ofChannel(this.find(row.id)) })),
+      rows,
       total,
     }
   }
@@ -121,7 +121,7 @@ export class ChannelsService implements Part {
     const groups = this.views.groupsOf(channel.id).flatMap((groupId) => {
       const group = this.directory.groups.get(groupId)
       return group
-        ? [{ id: group.id, name: group.name, ...this.views.sources.ofGroup(groupId, { channel }) }]
+        ? [{ id: group.id, name: group.name, ...this.views.sources.ofGroup(channel, groupId) }]
         : []
     })
     const source = this.views.sources.ofChannel(channel)

@@ -199,7 +199,6 @@ export class TokensService implements Part, TokensApi {
       id,
       name,
       displayName,
-      ...this.#views.sources.ofProgram(program),
       status,
       ...(isBuiltIn(this.#directory, id) && { isBuiltIn: true }),
       can,
