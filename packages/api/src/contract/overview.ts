@@ -2,7 +2,6 @@
 import * as z from 'zod'
 import { homeLineSchema } from './frames.ts'
 import { optionalNodeText } from './node-text-schema.ts'
-import type { NodeText } from './node-text.ts'
 import { optionalTexts } from './texts-schema.ts'
 
 const alertSchema = z.object({

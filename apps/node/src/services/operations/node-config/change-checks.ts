@@ -3,7 +3,6 @@
 import { isIP } from 'node:net'
 import type { NetworkInterfaceInfo } from 'node:os'
 import type { Platform } from '@holdfast/api/contract/node-config'
-import { inEnglish } from '@holdfast/api/contract/node-text'
 import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Config, ConfigKey } from '../../../config/config.ts'
