@@ -37,6 +37,10 @@ export async function appoint(f: Facility, channel: Channel, role: ChannelRole, 
   if (name === undefined) return undefined
   const [{ channels }, id] = [f.as(staff.owner), f.id(channel.name)]
   await channels.addMembers.mutate({ id, members: [name] })
+  // An operation may appoint after the round's first messages, which a new member reads but is not sent.
+  for (const message of f.model.messages)
+    if (message.channel === channel.name && message.at < (channel.readsFrom.get(name) ?? Infinity))
+      message.lateReaders = [...(message.lateReaders ?? []), name]
   addByName(f.model, channel, name, staff.owner)
   await channels.setMemberRole.mutate({ id, person: f.id(name), role })
   channel.roles.set(name, role)

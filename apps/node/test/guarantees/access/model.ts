@@ -49,6 +49,8 @@ export interface Message {
   mentioned?: string[]
   /** Also by retention. */
   isDeleted?: boolean
+  /** Members for whom it became readable after it was sent. */
+  lateReaders?: string[]
   /** An escalation has the markers of its alarm, and ends with it. */
   original?: Message
   /** It is a device's input, of which each of its channels has a copy. */
@@ -195,7 +197,7 @@ export function takeRole(role: DutyRole, person: string): void {
 export function ringsPager(model: Model, id: string, message: Message): boolean {
   if (!inHistory(model, id, message)) return false
   const { account } = get(model.credentials, id)
-  if (message.sender === account) return false
+  if (message.sender === account || message.lateReaders?.includes(account)) return false
   if (message.alarm !== undefined) return message.alarm === 'open'
   return (
     Boolean(message.isUrgent || message.mentioned?.includes(account)) ||

@@ -107,6 +107,7 @@ export class Streams {
     const { model } = this.#f
     // guarantees/live checks that subscriptions are complete.
     if (isRetired || name === 'subscription' || message.markers.length > 1) return false
+    if (message.lateReaders?.includes(credential.account)) return false
     if (site && place.name === 'edge') {
       // A new member fetches the messages of the outage instead.
       const before = site.channels.get(message.channel)
