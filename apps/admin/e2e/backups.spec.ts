@@ -101,7 +101,7 @@ test('a backup key is created in the browser, and backups are encrypted with it'
   await expect(page.getByLabel('Daily')).toBeChecked()
   await page.getByLabel('Time of day').fill('25:00')
   await page.getByRole('button', { name: 'Save' }).click()
-  await expect(page.getByText('Must be a time such as 02:30.')).toBeVisible()
+  await expect(page.getByText('Use a time from 00:00 to 23:59.')).toBeVisible()
   await page.getByLabel('Time of day').fill('03:15')
   await page.getByRole('button', { name: 'Save' }).click()
   await expect(page.getByText('Schedule saved')).toBeVisible()
