@@ -41,6 +41,9 @@ export class RotationLeader {
         isDue: removals.any,
         isKeyLost: this.#isKeyLost(rotation?.id ?? null),
         isPatienceOver: rotation !== null && core.clock.now() - rotation.startedAt > patienceMs,
+        hasFormerVoter: cluster.etcdMembers.some(
+          ({ name, learner }) => !learner && !core.directory.nodes.has(name),
+        ),
         nodeId: cluster.nodeId,
         members: nodes.map(({ id }) => ({
           nodeId: id,

@@ -283,3 +283,17 @@ test('a node that is away is waited for; when it is urgent, the others go on at 
   const urgent = { ...facts, rotation: { state: 'running', urgent: true } } as const
   expect(leaderStep({ ...urgent, members })).toEqual({ do: 'miss', node: 'n_3' })
 })
+
+test('regression: the last node does not restart its etcd while a removed node still has a vote', () => {
+  const facts = {
+    ...{
+      rotation: { state: 'running', urgent: true },
+      isDue: false,
+      isKeyLost: false,
+      isPatienceOver: false,
+    },
+    ...{ nodeId: 'n_1', members: [{ nodeId: 'n_1', state: 'adopted', votes: true, alive: true }] },
+  } as const
+  expect(leaderStep({ ...facts, hasFormerVoter: true })).toEqual({ do: 'wait', for: 'quorum' })
+  expect(leaderStep({ ...facts, hasFormerVoter: false })).toEqual({ do: 'ask', node: 'n_1' })
+})

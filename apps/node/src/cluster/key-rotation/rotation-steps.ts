@@ -58,6 +58,8 @@ export interface LeaderFacts {
   isKeyLost: boolean
   /** Absent nodes have been waited for long enough. */
   isPatienceOver: boolean
+  /** etcd still counts a removed node's vote, which a restart would cut off. It refuses a removal for 5 s after a member has connected. */
+  hasFormerVoter?: boolean
   /** Of the leader. */
   nodeId: string
   /** All, the leader included. */
@@ -88,6 +90,7 @@ export function leaderStep(facts: LeaderFacts): LeaderStep {
   if (next === undefined) return { do: 'wait', for: 'absent' }
   const voters = members.filter(({ votes }) => votes)
   const left = voters.filter((each) => each.alive && each !== next)
+  if (facts.hasFormerVoter) return { do: 'wait', for: 'quorum' }
   if (next.votes && left.length < quorumOf(voters.length) && !rotation.urgent)
     return { do: 'wait', for: 'quorum' }
   return next.nodeId === nodeId && left.length > 0 ? { do: 'hand-over' } : { do: 'ask', node: next.nodeId }
