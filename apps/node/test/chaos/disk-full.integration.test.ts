@@ -137,7 +137,9 @@ test('a full disk refuses messages, keeps reads and logins, and all goes on once
     after = page.entries.at(-1)?.seq ?? after
     more = page.more
   }
-  const idsOf = (isAlarm) => stored.filter(({ data }) => Boolean(data?.ack) === isAlarm).map(({ id }) => id)
+  // Revoking the token has posted a notice.
+  const texts = stored.filter(({ kind }) => kind === 'text')
+  const idsOf = (isAlarm) => texts.filter(({ data }) => Boolean(data?.ack) === isAlarm).map(({ id }) => id)
   expect(idsOf(false)).toEqual(acknowledged)
   expect(idsOf(true)).toHaveLength(1)
   expect(node.log).not.toMatch(/died|crashed|fatal/)
