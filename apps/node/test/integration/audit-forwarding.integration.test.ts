@@ -48,6 +48,7 @@ test('events survive a killed rsyslogd and a node restart', async () => {
   expect((await api().auditForwarding.test.mutate({ server })).problem).toEqual({
     code: 'expired',
     message: expect.stringMatching(/expired at [\d :-]+ UTC; the node’s time is [\d :-]+ UTC/),
+    text: expect.objectContaining({ id: expect.stringContaining('{0} expired at {1}') }),
   })
   const damaged = { ...server, ca: server.ca.slice(0, 200) }
   await expect(api().auditForwarding.test.mutate({ server: damaged })).rejects.toThrow(/damaged/)
