@@ -49,6 +49,17 @@ test.each<[string, (site: SourceSite, all: string) => void]>([
   expect([pause(), site.notices(all, 'target')]).toEqual([null, [notice, notice]])
 })
 
+test('a target outlasts the membership of an administrator who has set it up, but not the role', () => {
+  using site = new SourceSite()
+  const leads = site.channel('leads', { by: operator })
+  const own = site.channel('own', { by: operator })
+  save(site, own, { channels: [leads] }, operator)
+  for (const id of [leads, own]) remove(site, id, operator.id)
+  expect([pauseOf(site.directory, own, leads), site.notices(leads, 'target')]).toEqual([null, []])
+  site.run('person.setRole', { id: operator.id, role: 'member' })
+  expect(pauseOf(site.directory, own, leads)).toBe('author-cannot-post')
+})
+
 test('a target of 0.4.0 pauses only in an announcement channel in which no manager may post', () => {
   const pauses = ['announcement', 'group'].map((kind) => {
     using site = new SourceSite()

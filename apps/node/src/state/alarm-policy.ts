@@ -1,7 +1,7 @@
 import type { TargetProblem } from '@holdfast/api/contract/alarm-policy'
 import { alarmSettingsRefusal } from '@holdfast/api/contract/permissions/alarms'
 import { unknownChannel } from '@holdfast/api/contract/permissions/channels'
-import { managesChannel } from '@holdfast/api/contract/permissions/facts'
+import { isActive, managesAllChannels, managesChannel } from '@holdfast/api/contract/permissions/facts'
 import { demand, errorOf } from '@holdfast/api/contract/permissions/refusal'
 import { factsOf, isMember, may, mayRead } from './conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from './directory.ts'
@@ -32,6 +32,9 @@ export function pauseOf(directory: Directory, channelId: string, targetId: strin
   if (isRecipient && source.kind !== 'open' && !isMember(source, authorNo)) return 'author-left'
   // Anybody may join an open channel and post there. An edge node does not post in a channel that it lacks.
   if (target === undefined || target.kind === 'open') return null
+  // Those who administer every channel can let themselves post in it, and usually leave the channels that they set up.
+  const account = people.get(authorId ?? '')
+  if (account !== undefined && isActive(account) && managesAllChannels(account)) return null
   if (authorId !== undefined) return isPoster(directory, target, authorNo) ? null : 'author-cannot-post'
   // Before 0.5.0, a manager was not recorded. Pausing all those targets would silence existing sites at their update.
   if (target.kind !== 'announcement') return null

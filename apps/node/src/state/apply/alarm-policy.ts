@@ -127,7 +127,8 @@ function authorize(
     const access: TargetAuthor = isLasting ? { from: Math.min(from, previous?.from ?? 1) } : own
     authors[id] = { ...access, ...(authorId !== undefined && { by: authorId }) }
     if (previous === undefined || previous.byRole !== access.byRole || isResumed) announced.add(id)
-    if (hasAuthors && target && id !== channel.id && (!known.has(id) || isResumed)) newChannels.add(target)
+    if (hasAuthors && target?.kind === 'announcement' && id !== channel.id && (!known.has(id) || isResumed))
+      newChannels.add(target)
   }
   for (const target of newChannels) announceTarget(applying, { target, source: channel, by })
   announceRecipients(applying, channel.id, {
