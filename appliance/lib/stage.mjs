@@ -64,7 +64,9 @@ export async function stage({ to, epochSeconds, etcd = null, units = true }) {
       cpSync(join(from, file), into(`${product}/app/node_modules/${name}/${file}`), { recursive: true })
   }
   cpSync(pinnedNode, into(`${product}/node/bin/node`))
-  cpSync(join(root, 'apps/admin/out'), into(`${product}/ui`), { recursive: true })
+  // Every supported browser accepts Brotli. The gzip copies serve a checkout until its Brotli copies are built.
+  const filter = (path) => !path.endsWith('.gz')
+  cpSync(join(root, 'apps/admin/out'), into(`${product}/ui`), { recursive: true, filter })
   cpSync(join(root, 'appliance/lib/holdfast.mjs'), into(`${product}/app/holdfast.mjs`))
   symlinkSync('../lib/holdfast/app/holdfast.mjs', into('usr/bin/holdfast'))
   if (etcd !== null) cpSync(etcd, into(`${product}/etcd/${basename(etcd)}`))
