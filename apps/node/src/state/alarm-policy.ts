@@ -28,8 +28,8 @@ export function pauseOf(directory: Directory, channelId: string, targetId: strin
   if (source === undefined || targetId === channelId) return null
   const authorId = author?.by ?? author?.byRole
   const authorNo = people.get(authorId ?? '')?.no ?? 0
-  const isRecipient = targetId === authorId || mayRead(target, authorNo)
-  if (isRecipient && source.kind !== 'open' && !isMember(source, authorNo)) return 'author-left'
+  const isOwn = targetId === authorId || (target !== undefined && isOnlyPerson(directory, target, authorNo))
+  if (isOwn && source.kind !== 'open' && !isMember(source, authorNo)) return 'author-left'
   // Anybody may join an open channel and post there. An edge node does not post in a channel that it lacks.
   if (target === undefined || target.kind === 'open') return null
   // Those who administer every channel can let themselves post in it, and usually leave the channels that they set up.
@@ -42,6 +42,10 @@ export function pauseOf(directory: Directory, channelId: string, targetId: strin
     if (role === 'manager' && isPoster(directory, target, no)) return null
   return 'author-cannot-post'
 }
+
+const isOnlyPerson = ({ peopleByNo }: Directory, channel: ChannelRecord, personNo: number): boolean =>
+  mayRead(channel, personNo) &&
+  [...channel.members.keys()].every((no) => no === personNo || peopleByNo.get(no)?.kind !== 'person')
 
 /** An archived target is reported as such, so archiving does not count here. */
 function isPoster({ peopleByNo }: Directory, channel: ChannelRecord, personNo: number): boolean {
