@@ -2,7 +2,11 @@ import { durationTranslator, readDuration, unitMs } from '@holdfast/api/contract
 import fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
 
-afterEach(() => void vi.unstubAllGlobals())
+// Test files share their modules.
+afterEach(() => {
+  vi.doUnmock('./i18n.ts')
+  vi.resetModules()
+})
 
 const count = (max: number) => fc.oneof(fc.integer({ min: 1, max: 11 }), fc.integer({ min: 1, max }))
 

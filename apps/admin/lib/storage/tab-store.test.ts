@@ -1,12 +1,18 @@
-import { beforeEach, expect, test, vi } from 'vitest'
-import { tabItems } from './items.ts'
-import { closeTabStore, openTabStore } from './tab-store.ts'
+import { afterAll, beforeEach, expect, test, vi } from 'vitest'
 
-const keys = vi.hoisted(() => new Map<string, unknown>())
-vi.mock('./databases.ts', () => ({
+const keys = new Map<string, unknown>()
+// Test files share their modules.
+vi.resetModules()
+vi.doMock('./databases.ts', () => ({
   transact: async (_name: string, _mode: string, use: (rows: object) => unknown) =>
     use({ get: (id: string) => keys.get(id), add: (value: unknown, id: string) => keys.set(id, value) }),
 }))
+const { tabItems } = await import('./items.ts')
+const { closeTabStore, openTabStore } = await import('./tab-store.ts')
+afterAll(() => {
+  vi.doUnmock('./databases.ts')
+  vi.resetModules()
+})
 
 let items: Record<string, string>
 beforeEach(() => {

@@ -4,6 +4,7 @@ import { createElement } from 'react'
 import { renderToString } from 'react-dom/server'
 import { expect, test } from 'vitest'
 import { trpc } from '../../lib/api.ts'
+import { type Session, SessionContext } from '../../session/use-session.ts'
 import type { Messaging } from '../messaging.ts'
 import { MessagingContext } from '../use-messaging.tsx'
 import { detailInput } from './member-pages.ts'
@@ -28,5 +29,6 @@ test('regression: receipts count neither programs nor later joiners', () => {
   )
   const value = { state: { marks: new Map() } } as unknown as Messaging
   const receipt = createElement(MessagingContext, { value }, createElement(Receipt))
-  expect(renderToString(createElement(QueryClientProvider, { client }, receipt))).toBe('Read by 1 of 2')
+  const page = createElement(SessionContext, { value: { personId: 'me' } as Session }, receipt)
+  expect(renderToString(createElement(QueryClientProvider, { client }, page))).toBe('Read by 1 of 2')
 })

@@ -72,7 +72,7 @@ test('the words that scripts depend on are there', async () => {
       'forward',
     ]),
   )
-  expect(words('settings')).toEqual(['get', 'set'])
+  expect(words('settings')).toEqual(['get', 'set', 'preview-direct-retention'])
 })
 
 test('regression: a command that may ask for the password again takes a second factor from a file too', async () => {

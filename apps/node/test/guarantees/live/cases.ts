@@ -82,7 +82,7 @@ export function casesOf(f: Pick<Facility, 'id'>, { alarmSeq: seq, file, device }
     people: { list: [{}], names: none, get: [{ id: f.id('ada') }] },
     presence: { list: none, states: [{ people: ids }] },
     profiles: { get: [{ ids }, { authorsOf: channel }] },
-    settings: { get: none, node: none },
+    settings: { get: none, node: none, previewDirectRetention: [{ days: 1 }] },
     setup: { state: none },
     silences: { list: [{}] },
     storedFiles: { list: [{}], get: [{ id: file }], usage: none, held: none },
@@ -110,5 +110,6 @@ export const unchanged = [
   'copies.get',
   'messages.setAside',
   'messages.undeliveredOfPrograms',
+  'settings.previewDirectRetention',
   'storedFiles.held',
 ]

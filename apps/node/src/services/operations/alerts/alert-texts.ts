@@ -6,7 +6,7 @@ import { type Wording, wording } from '../../../platform/texts.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { subjectsOf, withoutNames } from '../../../state/references/text-parts.ts'
 
-/** With these, a node's 300 alerts fit into the 1 MiB of a call between members. */
+/** With these, a node's 300 alerts fit into the 1 MB of a call between members. */
 export const alertTextLimits = { messageChars: 500, textBytes: 1500 } as const
 
 /** Truncates the message. The ID and values stay only if they are valid, within their limit, and say exactly the message. */

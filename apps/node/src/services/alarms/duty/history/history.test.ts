@@ -1,4 +1,5 @@
 import { weekdays } from '@holdfast/api/contract/duty'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { onDutyText } from '../notices/notice-text.ts'
@@ -67,7 +68,8 @@ test('subtracting spans leaves exactly the times that only the first ones cover'
 })
 
 test('a notice names 5 people of a crew, and counts the rest', () => {
-  expect(onDutyText({ name: 'Watch', timeZone: 'Europe/Oslo' }, start, [...'GFEDCBA'])).toBe(
+  const crew = [...'GFEDCBA'].map((displayName) => ({ id: `p_${displayName}`, displayName }))
+  expect(inEnglish(onDutyText({ name: 'Watch', timeZone: 'Europe/Oslo' }, start, crew))).toBe(
     'You are on duty as "Watch" until 2027-03-01 01:00 (Europe/Oslo).\nYou relieve A, B, C, D, E, +2.',
   )
 })
