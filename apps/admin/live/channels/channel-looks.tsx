@@ -9,6 +9,7 @@ import { UserIcon } from '@patternfly/react-icons/dist/esm/icons/user-icon'
 import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
 import type { ComponentType } from 'react'
 import css from '../../components/chat/messages.module.css'
+import { shownName } from '../../lib/text/shown-name.ts'
 
 export const kindIcons: Record<ChannelKind, ComponentType> = {
   direct: UserIcon,
@@ -28,7 +29,8 @@ export const kindTexts: Record<ChannelKind, { title: string; text: string }> = {
   },
 }
 
-export const channelTitle = (channel: ChannelState) => channel.peer?.displayName ?? channel.name ?? t`Channel`
+export const channelTitle = (channel: ChannelState) =>
+  channel.peer ? shownName(channel.peer.displayName) : (channel.name ?? t`Channel`)
 
 export const stateWords = { online: t`online`, away: t`away`, offline: t`offline` }
 

@@ -15,7 +15,8 @@ export function useAuthorOf(): (id: string) => Author {
     return (id: string) => {
       const person = people.get(id)
       if (person) return person
-      const displayName = person === null ? t`Unknown user` : '…'
+      // The node returns the name of everyone who is not erased.
+      const displayName = person === undefined ? '…' : id === '' ? t`Unknown user` : t`Erased person`
       const stranger = strangers.get(id) ?? { id, name: id, displayName }
       strangers.set(id, stranger)
       return stranger

@@ -188,6 +188,7 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
     ),
   }),
   'alarm.expire': fc.record({ ids: fc.array(hash, { maxLength: 2 }) }),
+  'message.expireOrphans': fc.constant({}),
   'message.expireUndelivered': fc.constant({}),
   'message.settle': fc.record({ ids: fc.array(hash, { maxLength: 3 }) }),
   'channel.expire': fc.record({ id: channelId, floor: fc.integer({ min: 0, max: 12 }) }),

@@ -3,7 +3,7 @@
 import type { Directory, PersonRecord } from './directory.ts'
 import { coreSupports } from './feature-gates.ts'
 
-export const erasedPersonName = 'Erased person'
+export { erasedPersonName } from '@holdfast/api/contract/node-text'
 export const erasedFileName = 'Erased file'
 
 /** Releases before 0.5.0 left names in escalations and alerts, so their erasures are completed once more. */

@@ -35,6 +35,7 @@ import { pastHandlers } from './apply/past.ts'
 import { personHandlers } from './apply/people.ts'
 import { preferenceHandlers } from './apply/preferences.ts'
 import { profileHandlers } from './apply/profiles.ts'
+import { referenceHandlers } from './apply/references.ts'
 import { restartHandlers } from './apply/restart.ts'
 import { rotationHandlers } from './apply/rotation.ts'
 import { setAsideHandlers } from './apply/set-aside.ts'
@@ -79,6 +80,7 @@ const table = {
   ...preferenceHandlers,
   ...fileHandlers,
   ...setAsideHandlers,
+  ...referenceHandlers,
   ...deviceHandlers,
   ...pagerHandlers,
   ...factorHandlers,

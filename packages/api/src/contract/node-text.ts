@@ -40,6 +40,13 @@ export const personValue = ({ id, displayName }: { id: string; displayName: stri
   english: displayName,
 })
 
+/** The stored display name of every erased person. It never changes, and readers translate it. */
+export const erasedPersonName = 'Erased person'
+
+/** A display name for a reader of any language. */
+export const nameText = (displayName: string): TextValue =>
+  displayName === erasedPersonName ? msg`Erased person` : displayName
+
 /** @param timeZone for readers without a zone of their own, such as pagers; default: UTC */
 export const timeValue = (timeMs: number, english: string, timeZone?: string): TypedValue => ({
   timeMs,

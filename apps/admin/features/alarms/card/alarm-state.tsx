@@ -4,6 +4,7 @@ import type { ReactNode } from 'react'
 import { useNow } from '../../../components/hooks/use-now.ts'
 import { nodeNow } from '../../../lib/clock.ts'
 import { formatDateTime, formatDuration, formatList, formatNumber, formatTime } from '../../../lib/format.ts'
+import { shownName } from '../../../lib/text/shown-name.ts'
 import { dayKey } from '../../messaging/messages/timeline.ts'
 import { type Alarm, isRevised, isRollCall } from '../store/alarm.ts'
 import css from './alarms.module.css'
@@ -30,7 +31,7 @@ export const helpText = (count: number): string =>
 
 /** The reason why a revised alarm asks again. */
 export function revisionText({ reopened, handedBackBy }: Alarm): string {
-  if (handedBackBy) return t`Handed back by ${{ name: isolated(handedBackBy.displayName) }}`
+  if (handedBackBy) return t`Handed back by ${{ name: isolated(shownName(handedBackBy.displayName)) }}`
   return reopened ? t`Not cleared` : t`Alarm updated`
 }
 
@@ -64,7 +65,7 @@ function headline(alarm: Alarm): string | null {
       return t`All-clear at ${time}`
     case 'cancelled':
       return closed.by
-        ? t`Cancelled by ${{ name: isolated(closed.by.displayName) }} at ${time}`
+        ? t`Cancelled by ${{ name: isolated(shownName(closed.by.displayName)) }} at ${time}`
         : t`Cancelled at ${time}`
     case 'expired':
       return t`Expired at ${time}`
@@ -72,7 +73,7 @@ function headline(alarm: Alarm): string | null {
 }
 
 const takenText = (alarm: Alarm, { displayName, at }: NonNullable<Alarm['takenBy']>) =>
-  t`Taken by ${{ name: isolated(displayName) }} at ${{ time: timeIn(alarm, at) }}`
+  t`Taken by ${{ name: isolated(shownName(displayName)) }} at ${{ time: timeIn(alarm, at) }}`
 
 function OwnAnswer({ alarm }: { alarm: Alarm }) {
   if (alarm.seenSafeBy !== undefined && alarm.unsent === null)
@@ -130,7 +131,7 @@ export function AlarmState({ alarm, origin }: { alarm: Fault; origin: ReactNode 
         <span>{t`All-clear at ${{ time: timeIn(alarm, clearedAt) }}`}</span>
       )}
       {closed === null && alarm.escalatedBy && (
-        <span>{t`Escalated by ${{ name: isolated(alarm.escalatedBy.displayName) }}`}</span>
+        <span>{t`Escalated by ${{ name: isolated(shownName(alarm.escalatedBy.displayName)) }}`}</span>
       )}
       {canManage && helpRequests > 0 && <b>{helpText(helpRequests)}</b>}
       {canManage && ack.from === 'all' && (

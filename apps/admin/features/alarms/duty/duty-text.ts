@@ -2,6 +2,7 @@ import type { DutyPerson, DutyRoleView, DutySource, DutyWarning } from '@holdfas
 import { t } from '@lingui/core/macro'
 import { nodeNow } from '../../../lib/clock.ts'
 import { formatList } from '../../../lib/format.ts'
+import { shownName } from '../../../lib/text/shown-name.ts'
 import { isolated } from '../card/alarm-state.tsx'
 import { localDate, zonedDateTime, zonedTime } from './zoned-time.ts'
 
@@ -12,7 +13,7 @@ export const sourceTitles: Record<DutySource, string> = {
 }
 
 export function personName({ displayName, isUnavailable }: DutyPerson): string {
-  const name = isolated(displayName)
+  const name = isolated(shownName(displayName))
   return isUnavailable ? t`${name} (unavailable)` : name
 }
 

@@ -1,10 +1,11 @@
 'use client'
-/** The figures by which ISA-18.2 judges an operator's load. A node before 0.5.0 reports none of them. */
 import type { AlarmFlood, AlarmReport, LongStandingFault } from '@holdfast/api/contract/alarm-report-view'
 import { plural, t } from '@lingui/core/macro'
 import { Link } from '../../../components/link.tsx'
 import { formatDateTime, formatDuration, formatNumber, formatPercent } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
+/** The figures by which ISA-18.2 judges an operator's load. A node before 0.5.0 reports none of them. */
+import { shownName } from '../../../lib/text/shown-name.ts'
 import css from './report.module.css'
 import { ReportTable } from './report-table.tsx'
 
@@ -98,7 +99,11 @@ export function LongStanding({ report: { longStanding } }: Props) {
           rows={longStanding.longest.map((fault) => ({
             ...fault,
             id: `${fault.channel} ${fault.seq}`,
-            label: <Link href={paths.message(fault.channel, fault.seq)}>{fault.source.displayName}</Link>,
+            label: (
+              <Link href={paths.message(fault.channel, fault.seq)}>
+                {shownName(fault.source.displayName)}
+              </Link>
+            ),
           }))}
         />
       )}

@@ -3,6 +3,7 @@ import type { AlarmFigures, AlarmReport } from '@holdfast/api/contract/alarm-rep
 import { t } from '@lingui/core/macro'
 import { LiveChart } from '../../../components/live-chart.tsx'
 import { formatDate, formatDuration, formatNumber, formatPercent } from '../../../lib/format.ts'
+import { shownName } from '../../../lib/text/shown-name.ts'
 import { Floods, LongStanding, Priorities } from './alarm-load.tsx'
 import css from './report.module.css'
 import { ReportTable } from './report-table.tsx'
@@ -82,7 +83,7 @@ export function ReportFigures({ report }: { report: AlarmReport }) {
         <FigureTable
           title={t`Noisiest sources`}
           heading={t`Source`}
-          rows={sources.map((source) => ({ ...source, label: source.displayName }))}
+          rows={sources.map((source) => ({ ...source, label: shownName(source.displayName) }))}
         />
       </div>
       <details>

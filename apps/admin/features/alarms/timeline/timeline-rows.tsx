@@ -3,6 +3,7 @@ import type { TimelinePerson } from '@holdfast/api/contract/alarm-timeline'
 import { plural, t } from '@lingui/core/macro'
 import { Fragment, useState } from 'react'
 import { formatDate, formatList, formatTimeWithSeconds } from '../../../lib/format.ts'
+import { shownName } from '../../../lib/text/shown-name.ts'
 import type { Row } from './rows.ts'
 import { detailsOf, titleOf } from './timeline-text.ts'
 
@@ -43,7 +44,7 @@ export function TimelineRows({ rows, people }: RowsProps) {
 
 function EventRow({ row: { event, lastAt }, people }: { row: Row } & Pick<RowsProps, 'people'>) {
   const [time, lastTime] = [formatTimeWithSeconds(event.at), formatTimeWithSeconds(lastAt)]
-  const names = [...new Set(event.people)].map((index) => people[index]?.displayName ?? '')
+  const names = [...new Set(event.people)].map((index) => shownName(people[index]?.displayName ?? ''))
   const details = detailsOf(event, people)
   return (
     <li data-event={event.event}>

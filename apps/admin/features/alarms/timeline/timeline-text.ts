@@ -1,4 +1,5 @@
 /** The words for a timeline's events. */
+
 import type {
   FallbackReason,
   RungDevice,
@@ -9,6 +10,7 @@ import type {
 } from '@holdfast/api/contract/alarm-timeline'
 import { plural, t } from '@lingui/core/macro'
 import { formatDateTime, formatTimeWithSeconds } from '../../../lib/format.ts'
+import { shownName } from '../../../lib/text/shown-name.ts'
 
 const titles: Record<Exclude<TimelineEventName, 'sent'>, string> = {
   received: t`Report received`,
@@ -124,7 +126,7 @@ export function detailsOf(row: TimelineEvent, people: readonly TimelinePerson[])
     channel && `#${channel}`,
     reasonText(row),
     protocol,
-    by !== undefined && t`Recorded by ${{ name: people[by]?.displayName ?? '' }}`,
+    by !== undefined && t`Recorded by ${{ name: shownName(people[by]?.displayName ?? '') }}`,
     times &&
       event !== 'repeated' &&
       plural(times, { one: `Once, until ${time}`, other: `# times until ${time}` }),

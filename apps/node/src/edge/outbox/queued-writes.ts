@@ -205,7 +205,7 @@ export class QueuedWrites {
       clock.now(),
     )
     for (const { entry } of all)
-      if (entry.queued && ruleOf(entry.name).withdraws)
+      if (ruleOf(entry.name).withdraws)
         await this.#withdraw(entry).catch((error) => onFailure(...failureOf(error)))
     // An author over quota must not cause a scan of the outbox with every write.
     const mayLeave = ({ entry }: Unanswered) =>

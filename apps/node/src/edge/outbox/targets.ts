@@ -35,7 +35,7 @@ export class Targets {
 }
 
 /** The sender and client ID of a queued target. */
-export function targetKey(replica: Pick<Replica, 'all'>, { queued }: Operation) {
+export function targetKey(replica: Pick<Replica, 'all'>, { queued }: Pick<Operation, 'queued'>) {
   const [sender] = replica.all<{ no: number }>('SELECT no FROM person WHERE id = ?', queued?.from)
   return { personNo: sender?.no ?? 0, clientId: queued?.id ?? '' }
 }

@@ -4,13 +4,24 @@
  * 2. The message and the operations on it leave the outbox. Until the core has answered the deletion, they cannot be queued again.
  * 3. The core stores a tombstone under the message's ID, so a later resend is a duplicate. If the message had already reached the core,
  *    the deletion is an ordinary one. The edge node therefore need not know whether it had.
+ *
+ * The queued escalations of any deleted message leave the outbox too. The core may refuse both the message and its deletion, and
+ * could then not tell these escalations from those of a real alarm.
  */
-import { ruleOf } from '@holdfast/api/contract/operations'
+import type { MessageData } from '@holdfast/api/contract/message-data'
+import { type QueuedTarget, ruleOf } from '@holdfast/api/contract/operations'
 import { withdrawnText } from '@holdfast/api/contract/protocol'
 import type Database from 'better-sqlite3'
+import { messageKey } from '../../state/keys.ts'
 import { type Operation, parseOperation } from '../../state/operations/codec.ts'
 import type { Replica } from '../replica/replica.ts'
 import { targetKey } from './targets.ts'
+
+interface QueuedOperation extends Operation {
+  n: number
+}
+
+const escalatesOf = ({ data }: Operation) => (data as MessageData | undefined)?.escalates
 
 export class Withdrawals {
   readonly #db: Database.Database
@@ -34,6 +45,9 @@ export class Withdrawals {
   refusal(operation: Operation): { refused: string } | null {
     if (this.#queued.get(operation) !== undefined) return null
     if (this.#withdrawn.get(operation) !== undefined) return { refused: withdrawnText }
+    const original = escalatesOf(operation)
+    if (original && this.#withdrawn.get(targetKey(this.#replica, { queued: original })) !== undefined)
+      return { refused: withdrawnText }
     if (operation.queued === undefined || ruleOf(operation.name).target === null) return null
     const target = targetKey(this.#replica, operation)
     if (this.#withdrawn.get(target) !== undefined) return { refused: withdrawnText }
@@ -43,22 +57,59 @@ export class Withdrawals {
 
   /** @returns the numbers of the outbox entries that a queued deletion cancels */
   withdraw(deletion: Operation): number[] {
-    const { personNo, channelNo, queued } = deletion
-    const target = targetKey(this.#replica, deletion)
     const n = this.#queued.get(deletion)
-    if (n === undefined || target.personNo !== personNo || this.#replica.placeOf(target) !== null) return []
-    const candidates = this.#db
-      .prepare('SELECT n, command FROM waiting WHERE channelNo = ? AND n <> ? AND instr(command, ?)')
-      .all(channelNo, n, JSON.stringify(target.clientId)) as { n: number; command: string }[]
-    const cancelled = candidates.filter(({ command }) => {
-      const other = parseOperation(command)
-      return ruleOf(other.name).target === null
-        ? other.personNo === personNo && other.clientId === target.clientId
-        : other.queued?.from === queued?.from && other.queued?.id === target.clientId
-    })
+    const message = deletion.queued ?? this.#storedTarget(deletion)
+    if (n === undefined || message === undefined) return []
+    const target = targetKey(this.#replica, { queued: message })
+    if (!deletion.queued || target.personNo !== deletion.personNo || this.#replica.placeOf(target) !== null)
+      return this.#escalationsOf(message.from, [message.id], ['id']).map((each) => each.n)
+    const own = this.#withDependents(message).filter((each) => each.n !== n)
+    const ids = [message.id, ...own.flatMap(({ name, clientId }) => (name === 'edit' ? clientId : []))]
+    const copies = this.#escalationsOf(message.from, ids, ['id', 'revision']).flatMap((copy) =>
+      this.#withDependents({ from: this.#personId(copy.personNo), id: copy.clientId }),
+    )
     this.#db
       .prepare('INSERT OR REPLACE INTO withdrawn (personNo, clientId, deletion) VALUES (?, ?, ?)')
-      .run(personNo, target.clientId, n)
-    return cancelled.map((row) => row.n)
+      .run(target.personNo, target.clientId, n)
+    return [...own, ...copies].map((each) => each.n)
+  }
+
+  /** A queued message, and the operations that act on it. */
+  #withDependents(message: QueuedTarget): QueuedOperation[] {
+    const { personNo } = targetKey(this.#replica, { queued: message })
+    return this.#mentioning(message.id).filter((other) =>
+      ruleOf(other.name).target === null
+        ? other.personNo === personNo && other.clientId === message.id
+        : other.queued?.from === message.from && other.queued.id === message.id,
+    )
+  }
+
+  /** @param fields `id`: the message that opened the alarm; `revision`: the message or edit whose text the escalation has */
+  #escalationsOf(from: string, ids: string[], fields: ('id' | 'revision')[]): QueuedOperation[] {
+    return ids.flatMap((id) =>
+      this.#mentioning(id).filter((other) => {
+        const original = escalatesOf(other)
+        return original?.from === from && fields.some((field) => original[field] === id)
+      }),
+    )
+  }
+
+  #mentioning(clientId: string): QueuedOperation[] {
+    return this.#db
+      .prepare<[string], { n: number; command: string }>(
+        'SELECT n, command FROM waiting WHERE instr(command, ?) ORDER BY n',
+      )
+      .all(JSON.stringify(clientId))
+      .map(({ n, command }) => ({ ...parseOperation(command), n }))
+  }
+
+  #storedTarget({ channelNo, target }: Operation): QueuedTarget | undefined {
+    const sql =
+      'SELECT p.id AS "from", clientId AS id FROM message JOIN person p ON p.no = sender WHERE key = ?'
+    return this.#replica.all<QueuedTarget>(sql, messageKey(channelNo, target ?? 0))[0]
+  }
+
+  #personId(personNo: number): string {
+    return this.#replica.all<{ id: string }>('SELECT id FROM person WHERE no = ?', personNo)[0]?.id ?? ''
   }
 }

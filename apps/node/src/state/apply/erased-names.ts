@@ -3,6 +3,7 @@
  * wrote stays, and so does the audit log, which supplies the former names.
  */
 
+import type { Row } from '@holdfast/db'
 import type { Applying, Handler, Handlers } from '../applying.ts'
 import { builtInPrograms } from '../built-in-programs.ts'
 import type { PersonRecord } from '../directory.ts'
@@ -19,6 +20,7 @@ import { storeSetting } from '../store-setting.ts'
 import { scrubExpiredFiles } from './erased-files.ts'
 import { addedNoticeSql, parseAddedNotice } from './members.ts'
 import { followErasure, rewriteText } from './references.ts'
+import { withoutErasedPeople } from './set-aside.ts'
 
 /** A display name, and the audit events between which the person had it. */
 interface HeldName {
@@ -155,29 +157,33 @@ function scrubUndelivered(
   files: readonly string[],
 ): void {
   const { directory } = applying
-  // An undelivered message has only its English text.
-  const programs = coreSupports(directory, 'linkedCopies')
-    ? builtInPrograms(directory).map(({ id }) => id)
-    : []
+  const isLinked = coreSupports(directory, 'linkedCopies')
+  const programs = isLinked ? builtInPrograms(directory).map(({ id }) => id) : []
   const names = erased.flatMap(({ displayNames }) => displayNames.map(({ name }) => name))
   const withoutFiles = (list: string) => replaceItems(list, files, erasedFileName)
-  for (const row of applying.all<{ personId: string; clientId: string; body: string; reason: string | null }>(
-    `SELECT personId, clientId, body, reason FROM set_aside
+  for (const row of applying.all<Row<'set_aside', 'personId' | 'clientId' | 'body' | 'reason' | 'operation'>>(
+    `SELECT personId, clientId, body, reason, operation FROM set_aside
      WHERE ${addedNoticeSql} OR instr(reason, 'send its files again') > 0 OR operation -> 'files' IS NOT NULL
-       OR personId IN (SELECT value FROM json_each(?))
+       OR operation -> 'nodeText' IS NOT NULL OR personId IN (SELECT value FROM json_each(?))
      ORDER BY personId, clientId`,
     JSON.stringify(programs),
   )) {
     const { personId, clientId } = row
-    const body = programs.includes(personId)
-      ? withoutLegacyNames(row.body, namePatterns, names)
-      : parseAddedNotice(row) === null
-        ? withoutFiles(row.body)
-        : scrubbedNotice(applying, row, erased)
+    const stored = { body: row.body, operation: JSON.parse(row.operation ?? '{}') }
+    const current = withoutErasedPeople(directory, stored)
+    const body =
+      isLinked && stored.operation.nodeText !== undefined
+        ? current.body
+        : programs.includes(personId)
+          ? withoutLegacyNames(row.body, namePatterns, names)
+          : parseAddedNotice(row) === null
+            ? withoutFiles(row.body)
+            : scrubbedNotice(applying, row, erased)
     const reason = row.reason?.replace(/(?<=send its files again: ).*/s, withoutFiles) ?? null
     if (body === row.body && reason === row.reason) continue
-    const sql = 'UPDATE set_aside SET body = ?, reason = ? WHERE personId = ? AND clientId = ?'
-    applying.run(sql, body, reason, personId, clientId)
+    const operation = current === stored ? row.operation : JSON.stringify(current.operation)
+    const sql = 'UPDATE set_aside SET body = ?, reason = ?, operation = ? WHERE personId = ? AND clientId = ?'
+    applying.run(sql, body, reason, operation, personId, clientId)
     applying.changed('set_aside', `${personId} ${clientId}`)
   }
 }

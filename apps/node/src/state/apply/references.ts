@@ -7,7 +7,7 @@ import { inEnglish, joinTexts, type NodeText } from '@holdfast/api/contract/node
 import { rewriteId } from '@holdfast/api/contract/protocol'
 import type { Row } from '@holdfast/db'
 import { AlarmRows } from '../alarms/alarm-rows.ts'
-import type { Applying } from '../applying.ts'
+import type { Applying, Handler, Handlers } from '../applying.ts'
 import { systemActor } from '../commands.ts'
 import { coreSupports } from '../feature-gates.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
@@ -15,6 +15,7 @@ import { nodeTextData } from '../node-text-data.ts'
 import type { Operation } from '../operations/codec.ts'
 import { CurrentCopy, contentOf, correctedQuote, deletedQuote } from '../references/current-copy.ts'
 import { replaceLegacyQuote } from '../references/legacy-texts.ts'
+import { expiredOrphans } from '../references/orphans.ts'
 import { copiesOf, dropReferences, entriesNaming, storeReferences } from '../references/reference-rows.ts'
 import { fitted, quotesText } from '../references/text-parts.ts'
 import { cancelAlarmOf } from './alarms.ts'
@@ -86,8 +87,37 @@ export function withCurrentText<Result extends { seq: number; duplicate?: true }
   const key = messageKey(channelNo, stored.seq)
   if (!stored.duplicate && hasEnded(applying, key, copy, text))
     revise(applying, key, { body: '', data: null })
+  else if (!stored.duplicate && copy.isEscalation) deleteReplacedOrphans(applying, key)
   return stored
 }
+
+/** If the core has refused an alarm from a site, only a newer escalation shows that the text of an earlier one was replaced. */
+function deleteReplacedOrphans(applying: Applying, key: number): void {
+  const rows = new AlarmRows(applying)
+  const newer = rows.ofMessage(channelNoOf(key), seqOf(key))
+  if (!newer?.escalates || rows.get(newer.escalates) !== undefined) return
+  for (const { channelNo, seq, at, copiedRevision, escalatedHelp } of rows.escalationsOf(
+    newer.escalates,
+    'open',
+  ))
+    if (
+      channelNo === newer.channelNo &&
+      escalatedHelp === newer.escalatedHelp &&
+      copiedRevision !== newer.copiedRevision &&
+      at <= newer.at
+    )
+      revise(applying, messageKey(channelNo, seq), { body: '', data: null })
+}
+
+const expireOrphans: Handler<Record<string, never>> = (applying) => {
+  const keys = expiredOrphans(applying.directory, applying)
+  for (const key of keys) revise(applying, key, { body: '', data: null })
+  return keys.length
+}
+
+export const referenceHandlers = {
+  'message.expireOrphans': { apply: expireOrphans, by: 'node', feature: 'linkedCopies' },
+} satisfies Handlers
 
 function withText({ directory }: Applying, { nodeText: _, ...data }: MessageData, text: NodeText) {
   const body = inEnglish(text)

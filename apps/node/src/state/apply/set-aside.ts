@@ -5,6 +5,7 @@
  */
 
 import type { MessageData } from '@holdfast/api/contract/message-data'
+import { bodyFields } from '@holdfast/api/contract/node-text'
 import type { Row } from '@holdfast/db'
 import { certainTime } from '../agreed-time.ts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
@@ -13,9 +14,11 @@ import type { Directory } from '../directory.ts'
 import { retentionDaysOf } from '../facility-settings.ts'
 import { coreSupports } from '../feature-gates.ts'
 import { channelNoOf, seqOf } from '../keys.ts'
+import { nodeTextData } from '../node-text-data.ts'
 import { frameFieldsOf, type Operation } from '../operations/codec.ts'
 import { idSql } from '../record-key.ts'
 import { CurrentCopy } from '../references/current-copy.ts'
+import { withoutNames } from '../references/text-parts.ts'
 
 export interface LeftMessage {
   /** Id of the sender. */
@@ -30,7 +33,7 @@ export interface LeftMessage {
   /** Why the facility refused it, or which files are lost with it; absent: it was stored once, and is whole. */
   reason?: string
   format?: 'markdown'
-  /** From `frameFieldsOf`. Nodes before 0.4.0 ignore it, and store only `priority` and `format`. */
+  /** From `frameFieldsOf`, with the `nodeText` of a node's message. Nodes before 0.4.0 ignore it, and store only `priority` and `format`. */
   operation?: Record<string, unknown>
 }
 
@@ -40,8 +43,25 @@ export const undeliveredContent = (operation: Operation): Omit<LeftMessage, 'fro
   body: operation.body,
   priority: operation.priority,
   ...(operation.data?.format === 'markdown' && { format: 'markdown' }),
-  operation: frameFieldsOf(operation),
+  operation: {
+    ...frameFieldsOf(operation),
+    ...(operation.name === 'send' &&
+      operation.data?.nodeText !== undefined && { nodeText: operation.data.nodeText }),
+  },
 })
+
+/** Returns `message` itself unless its `nodeText` has the name of an erased person. */
+export function withoutErasedPeople<Message extends Pick<LeftMessage, 'body' | 'operation'>>(
+  directory: Directory,
+  message: Message,
+): Message {
+  const before = nodeTextData(directory, message.body, message.operation?.nodeText)?.nodeText
+  if (before === undefined || !coreSupports(directory, 'linkedCopies')) return message
+  const { body, nodeText } = bodyFields(
+    withoutNames(before, (id) => directory.people.get(id)?.status === 'erased'),
+  )
+  return body === message.body ? message : { ...message, body, operation: { ...message.operation, nodeText } }
+}
 
 /** The IDs of the files that undelivered messages carry, and of their previews. */
 export const undeliveredFilesSql = `SELECT kept.id FROM set_aside, json_each(operation, '$.files') attached
@@ -64,7 +84,9 @@ interface KeepPayload {
 const keep: Handler<KeepPayload> = (applying, { node, messages, most }, actor) => {
   if (messages.length > setAsideRows)
     refuse('too-many', `A command can return at most ${setAsideRows} undelivered messages.`)
-  const kept = messages.filter((message) => keepOne(applying, node, message))
+  const kept = messages.filter((message) =>
+    keepOne(applying, node, withoutErasedPeople(applying.directory, message)),
+  )
   if (kept.length === 0) return 0
   const beyond = 'SELECT 1 FROM set_aside WHERE personId = ? AND node = ? LIMIT 1 OFFSET ?'
   if (most !== undefined && kept.some(({ from }) => applying.get(beyond, from, node, most) !== undefined))

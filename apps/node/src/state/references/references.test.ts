@@ -6,6 +6,7 @@ import { describe, expect, test } from 'vitest'
 import { anna, any, ben, cara, facility, olga, rollCall } from '../../../test/alarm-machine.ts'
 import { escalationText } from '../../services/alarms/runtime/escalation-text.ts'
 import { alarmRefOf } from '../alarms/alarm-view.ts'
+import { undeliveredContent } from '../apply/set-aside.ts'
 import { systemActor } from '../commands.ts'
 import { idOf, rowsOf, sequenceFault } from '../machine-fixture.ts'
 import { operationOf, operationText } from '../operations/codec.ts'
@@ -203,6 +204,48 @@ test('an escalation keeps the text of an edit that has not arrived yet', () => {
   site.edit(original, 'new')
   expect(core.body(core.post(site.escalation(original)))).toMatch(/^new\n/)
 })
+
+test('an escalation whose original was refused rings with the newest text until the retention of that channel ends', () => {
+  const [site, core] = [ward(), ward()]
+  const original = site.send('Give 50 mg')
+  const forward = () => {
+    const queued = site.escalation(original)
+    const { seq: _, ...escalates } = queued.data.escalates
+    return core.post({ ...queued, writtenAt: 1, data: { ...queued.data, escalates } })
+  }
+  const outdated = forward()
+  expect(core.alarm(outdated).closed).toBeNull()
+  site.edit(original, 'Give 5 mg')
+  const copy = forward()
+  expect(core.stored()).not.toContain('50 mg')
+  expect(core.rows.open().map(({ seq }) => seq)).toEqual([copy.seq])
+  const bodyAfter = (days: number) => {
+    core.passDays(days)
+    core.machine.control('message.expireOrphans', {}, systemActor)
+    return core.body(copy)
+  }
+  expect(bodyAfter(1)).toMatch(/^Give 5 mg\n/)
+  expect(bodyAfter(1.1)).toBe('')
+  expect(core.stored()).not.toContain('5 mg')
+  expect(core.rows.open()).toEqual([])
+})
+
+test.each(['before', 'after'])(
+  'an undelivered alert loses the name of a person who is erased %s it arrives',
+  (order) => {
+    const w = ward()
+    const named = (no: number, displayName: string) => personValue({ id: idOf('p', no), displayName })
+    const { body, nodeText } = bodyFields(joinTexts([named(ben, 'Berg, Ida'), named(olga, 'Olga')], ' / '))
+    const operation = operationOf({ t: 'send', channel: idOf('c', 1), id: 'alert', body }, 1, cara)
+    const content = undeliveredContent({ ...operation, data: { nodeText } })
+    const messages = [{ ...content, from: idOf('p', cara), channel: idOf('c', 1), at: 1 }]
+    if (order === 'before') w.erase()
+    w.machine.control('message.setAside', { node: 'a', messages }, systemActor)
+    if (order === 'after') w.erase()
+    expect(w.machine.db.prepare('SELECT body FROM set_aside').pluck().all()).toEqual(['Erased person / Olga'])
+    expect(w.stored()).not.toContain('Ida')
+  },
+)
 
 test('an escalation follows a text that an earlier alarm of a flapping fault has carried over', () => {
   const w = ward()

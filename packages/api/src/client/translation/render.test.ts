@@ -4,6 +4,7 @@ import { createRenderer, nodeTextOf, type RendererOptions } from './render.ts'
 
 const messages: RendererOptions['messages'] = {
   '{0} needs help.': [['0'], ' braucht Hilfe.'],
+  'Erased person': 'Gelöschte Person',
   '{0} alarms in {1}': [
     'In ',
     ['1'],
@@ -26,6 +27,14 @@ test('a person has the current name, or else the name at the time of writing', (
     'Ida Lund braucht Hilfe.',
   )
   expect(german(text)).toBe('Ida Berg braucht Hilfe.')
+})
+
+test('the placeholder for an erased person is translated, whether the text or the current name has it', () => {
+  const help = (displayName: string) => msg`${personValue({ id: 'p_1', displayName })} needs help.`
+  expect(german(help('Erased person'))).toBe('Gelöschte Person braucht Hilfe.')
+  expect(rendererOf({ nameOf: () => 'Erased person' })(help('Ida Berg'))).toBe(
+    'Gelöschte Person braucht Hilfe.',
+  )
 })
 
 test('a translation may have plurals, and another order of the values', () =>

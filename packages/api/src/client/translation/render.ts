@@ -1,6 +1,6 @@
 /** Renders the node's texts for 1 language, in the browser and for pagers. */
 import { type Messages, setupI18n } from '@lingui/core'
-import { fillIn, inEnglish, type NodeText, type TextValue } from '../../contract/node-text.ts'
+import { fillIn, inEnglish, type NodeText, nameText, type TextValue } from '../../contract/node-text.ts'
 
 export interface RendererOptions {
   /** With the region, if it is known. */
@@ -68,7 +68,7 @@ export function createRenderer({ locale, messages, nameOf, isLocalTime }: Render
     if (typeof value !== 'object') return String(value)
     if ('id' in value) return fillIn(translate(value), value, render)
     try {
-      if ('person' in value) return nameOf(value.person) ?? value.english
+      if ('person' in value) return render(nameText(nameOf(value.person) ?? value.english))
       if ('durationMs' in value) return formatDuration(locale, value.durationMs)
       if ('timeMs' in value)
         return formatTime(locale, value.timeMs, isLocalTime ? undefined : (value.timeZone ?? 'UTC'))

@@ -3,6 +3,7 @@ import type { AlarmRecipient } from '@holdfast/api/contract/alarm-state'
 import { t } from '@lingui/core/macro'
 import { memo, useState } from 'react'
 import { formatNumber } from '../../../../lib/format.ts'
+import { shownName } from '../../../../lib/text/shown-name.ts'
 import { isolated, shortTime } from '../../card/alarm-state.tsx'
 import lists from '../../card/lists.module.css'
 import css from './board.module.css'
@@ -151,7 +152,7 @@ const Person = memo(function Person({ position, ...person }: AlarmRecipient & { 
   return (
     <li>
       <div>
-        <bdi>{displayName}</bdi> {site && <small dir="auto">{site}</small>}
+        <bdi>{shownName(displayName)}</bdi> {site && <small dir="auto">{site}</small>}
       </div>
       <div>
         {!acknowledged && <small>{read ? t`Read` : received ? t`Received` : t`Not received`}</small>}

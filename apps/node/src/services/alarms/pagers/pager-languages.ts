@@ -102,10 +102,7 @@ export class PagerLanguages {
     const messages = this.#read<Messages>(`${language}.node.json`)
     if (messages === null) return english
     const frozen = () => this.#read<Sentences>(`${language}.frozen.json`) ?? {}
-    return createSay(language, { messages, frozen }, (id) => {
-      const person = this.#o.directory.people.get(id)
-      return person?.status === 'erased' ? undefined : person?.displayName
-    })
+    return createSay(language, { messages, frozen }, (id) => this.#o.directory.people.get(id)?.displayName)
   }
 
   /** A missing translation must not stop an alarm. apps/admin/locales/compile.ts writes the files. */

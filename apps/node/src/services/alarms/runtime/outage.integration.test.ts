@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { cutLink, type TestEdge } from '../../../../test/edge-harness.ts'
 import type { Person, TestNode } from '../../../../test/harness.ts'
 import { Phone } from '../../../../test/pager-client.ts'
-import { nextId } from '../../../../test/raw-client.ts'
+import { nextId, type RawClient } from '../../../../test/raw-client.ts'
 import { settled } from '../../../../test/settled.ts'
 import { sharedFacility, uniqueName } from '../../../../test/shared-facility.ts'
 import { escalatingChannel, messageCounts, nextAlarm, nextRing, perform } from './runtime-fixture.ts'
@@ -141,6 +141,62 @@ test('escalations from both sides of an outage follow a correction and a deletio
   sender.send({ t: 'delete', channel, id: nextId(), seq })
   for (const node of [core, edge.node]) await expect.poll(() => shownAt(node)).not.toContain(right)
   expect(await openAt(edge, chief)).toEqual([])
+})
+
+test('escalations end with a deletion or correction at the site, even if the core then refuses their alarms', async () => {
+  const core = shared.node
+  const { anna, ben, chief, channel, targets } = await escalatingChannel(core)
+  const { api } = core.owner
+  await api.alarmPolicy.set.mutate({ channel, steps: [{ channels: targets.slice(0, 1) }] })
+  const pager = await chief.api.pagers.add.mutate({ name: 'Phone' })
+  await api.devices.approve.mutate({ id: pager.id })
+  const edge = await shared.edge()
+  const [atAnna, atBen, atChief] = [
+    await edge.node.connect(anna),
+    await edge.node.connect(ben),
+    await edge.node.connect(chief),
+  ]
+  const live = await new Phone(edge.node, pager).stream()
+  const ack = { withinMs: 3_600_000, from: 'any' } as const
+  const { seq } = await ben.api.messages.post.mutate({ channel, text: 'Stored mistake', ack })
+  await settled(core, edge.node)
+  await cutLink(edge)
+  const escalated = async (client: RawClient, body: string) => {
+    const alarm = await nextAlarm(client, ({ text }) => text === body)
+    perform(client, 'escalateAlarm', alarm)
+    await live.until(({ message }) => message?.startsWith(body) === true)
+    return alarm
+  }
+  const queued = (body: string) => {
+    atAnna.send({ t: 'send', channel, id: nextId(), body, ack })
+    return escalated(atAnna, body)
+  }
+  const ringingAt = async (node: TestNode) =>
+    (await node.api(chief.token).alarms.list.query()).alarms.map(({ text }) => text.split('\n')[0])
+  await escalated(atBen, 'Stored mistake')
+  const [withdrawn, { from, id }] = [await queued('Queued mistake'), await queued('Dose mistake')]
+  const earlierEvents = live.events.length
+  perform(atAnna, 'delete', withdrawn)
+  atBen.send({ t: 'delete', channel, id: nextId(), seq })
+  await expect.poll(() => ringingAt(edge.node)).toEqual(['Dose mistake'])
+  atAnna.send({ t: 'edit', channel, id: nextId(), seq: 0, queued: { from, id }, body: 'Real alarm' })
+  await nextAlarm(
+    atChief,
+    ({ text, channel: target }) => target === targets[0] && text.includes('Real alarm'),
+  )
+  await live.until(({ message }) => message?.includes('Real alarm') === true)
+  expect(await ringingAt(edge.node)).toEqual(['Real alarm'])
+  const rings = live.events.slice(earlierEvents).filter(({ priority = 0 }) => priority >= 4)
+  expect(JSON.stringify(rings)).not.toMatch(/(Stored|Queued) mistake/)
+
+  for (const person of [anna, ben]) await api.people.erase.mutate({ id: person.id })
+  edge.line.repair()
+  await settled(core, edge.node)
+  for (const node of [core, edge.node]) {
+    await expect.poll(() => ringingAt(node)).toEqual(['Real alarm'])
+    const history = await (await node.connect(chief)).history(targets[0])
+    expect(JSON.stringify(history)).not.toContain('mistake')
+  }
 })
 
 test('an alarm rings again at the site if the author of its queued acknowledgement has lost access', async () => {

@@ -13,6 +13,7 @@ import { retentionDaysOf } from '../../../state/facility-settings.ts'
 import { filesKeptFrom } from '../../../state/file-rules.ts'
 import { messageKey } from '../../../state/keys.ts'
 import { lastIssuedTokens } from '../../../state/newest-token.ts'
+import { expiredOrphans } from '../../../state/references/orphans.ts'
 import { UntrackedSessions } from '../../identity/auth/untracked-sessions.ts'
 
 const sweepEveryMs = 60_000
@@ -80,6 +81,8 @@ export class Retention {
     }
     while (expiredUndelivered(this.directory, this.rows).length > 0)
       if ((await this.proposer.propose('message.expireUndelivered', systemActor, {})) === 0) break
+    while (expiredOrphans(this.directory, this.rows).length > 0)
+      if ((await this.proposer.propose('message.expireOrphans', systemActor, {})) === 0) break
     await this.sweepSessions(certain)
   }
 

@@ -9,7 +9,7 @@ import type { DutyNoticeKind } from '@holdfast/api/contract/duty-notices'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import { voiceNoteSeconds } from '@holdfast/api/contract/file-types'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
-import { msg } from '@holdfast/api/contract/node-text'
+import { msg, personValue } from '@holdfast/api/contract/node-text'
 import { type Alarm, isReopened, queuedPositions, revisionOf } from '../../../../state/alarms/alarm.ts'
 import { ringsOnce } from '../../../../state/alarms/alarm-states.ts'
 import { dutyNoticeOf, isBuiltInSender } from '../../../../state/built-in-programs.ts'
@@ -160,7 +160,8 @@ export class Items {
   }
 
   #name(personNo: number, say: Say): string {
-    return this.#directory.peopleByNo.get(personNo)?.displayName ?? say(msg`Unknown user`)
+    const person = this.#directory.peopleByNo.get(personNo)
+    return say(person ? personValue(person) : msg`Unknown user`)
   }
 
   #source(
@@ -169,7 +170,8 @@ export class Items {
   ): string {
     const { people, channels } = this.#directory
     const name = channelName ?? channels.get(channel)?.name
-    const sender = people.get(from)?.displayName ?? say(msg`Unknown sender`)
+    const person = people.get(from)
+    const sender = say(person ? personValue(person) : msg`Unknown sender`)
     return name ? say(msg`${sender} in #${name}`) : sender
   }
 

@@ -23,6 +23,7 @@ import { coreSupports } from '../../../../state/feature-gates.ts'
 import { isProvisional } from '../../../../state/keys.ts'
 import type { MarkRow } from '../../../../state/mark-row.ts'
 import { deviceSession } from '../../../../state/newest-token.ts'
+import { nodeTextData } from '../../../../state/node-text-data.ts'
 import {
   decodeOperation,
   frameOf,
@@ -125,8 +126,7 @@ export class ForwardedWrites {
       session = await sessions.find(tokenHash)
     } catch (error) {
       if (proof === null || !(error instanceof HoldfastError) || error.code !== 'session-ended') throw error
-      this.#believeDevice(await sessions.deviceAtEdge({ proof, nonce }))
-      return
+      return this.#believeDevice(await sessions.deviceAtEdge({ proof, nonce }))
     }
     await noteShown(session.id)
     if (isPagerSession(session)) return this.#believePager(session)
@@ -448,6 +448,7 @@ export class ForwardedWrites {
     } catch {
       return answer(refusal)
     }
+    if (from.can) valid.data = { ...valid.data, ...nodeTextData(directory, body, operation.data?.nodeText) }
     const content = undeliveredContent(this.#retarget(valid, named, writer?.about))
     answer(await setAside({ ...content, from: from.id, channel, at, reason }).then(() => refusal, putOff))
   }
