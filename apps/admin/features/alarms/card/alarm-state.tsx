@@ -77,7 +77,7 @@ const takenText = (alarm: Alarm, { displayName, at }: NonNullable<Alarm['takenBy
 
 function OwnAnswer({ alarm }: { alarm: Alarm }) {
   if (alarm.seenSafeBy !== undefined && alarm.unsent === null)
-    return <span>{t`Seen safe by ${{ name: isolated(alarm.seenSafeBy) }}`}</span>
+    return <span>{t`Seen safe by ${{ name: isolated(shownName(alarm.seenSafeBy)) }}`}</span>
   if (alarm.unsent !== null) return <b>{t`Not sent yet: ${{ answer: answerLabel(alarm, alarm.unsent) }}`}</b>
   if (alarm.needsHelp) return <b>{t`You asked for help`}</b>
   // Of an alarm for anyone, "Taken by" says it all.
@@ -91,7 +91,7 @@ function SilenceText({ fault }: { fault: Fault }) {
   if (until === undefined) return null
   const time = shortTime(until)
   if (silence === undefined) return <span>{t`Maintenance until ${time}`}</span>
-  const name = isolated(silence.by)
+  const name = isolated(shownName(silence.by))
   return (
     <>
       <span>

@@ -2,6 +2,7 @@
 import type { SilenceView } from '@holdfast/api/contract/silences'
 import { plural, t } from '@lingui/core/macro'
 import { shorten } from '../../../lib/text/shorten.ts'
+import { shownName } from '../../../lib/text/shown-name.ts'
 import { useOperation } from '../../../live/use-operation.ts'
 import { isolated } from '../card/alarm-state.tsx'
 import css from '../card/alarms.module.css'
@@ -49,7 +50,7 @@ export function SilenceList({ silences, showsChannel }: { silences: SilenceView[
     <ul>
       {silences.map((silence, index) => {
         const { id, channel, openAlarms, shelved } = silence
-        const [name, time] = [isolated(silence.by), momentText(silence.until)]
+        const [name, time] = [isolated(shownName(silence.by)), momentText(silence.until)]
         return (
           <li key={`${channel} ${id}`} className={css.card} data-listed>
             <div className={css.state}>

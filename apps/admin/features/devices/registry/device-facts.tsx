@@ -17,6 +17,7 @@ import { RelativeTime } from '../../../components/relative-time.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { formatDateTime } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
+import { shownName } from '../../../lib/text/shown-name.ts'
 import { ApprovalCode } from './approval-code.tsx'
 import { holderOf } from './device-dialogs.tsx'
 import { platformOf } from './platform-of.ts'
@@ -95,7 +96,9 @@ export function DeviceFacts({ device, now }: { device: DeviceDetail; now: number
           { term: t`Enrolled`, value: <RelativeTime at={device.enrolledAt} /> },
           {
             term: device.status === 'revoked' ? t`Revoked` : t`Approved`,
-            value: decidedAt !== null && <Decision at={decidedAt} by={device.decidedBy} />,
+            value: decidedAt !== null && (
+              <Decision at={decidedAt} by={device.decidedBy && shownName(device.decidedBy)} />
+            ),
           },
           {
             term: t`Approval code`,

@@ -1,6 +1,8 @@
 /** What people are told about their own account, in words. */
+
 import type { NoticeDetail, NoticeKind, NoticeView } from '@holdfast/api/contract/notices'
 import { plural, t } from '@lingui/core/macro'
+import { shownName } from '../../../lib/text/shown-name.ts'
 import { describeUserAgent } from '../../../lib/user-agent.ts'
 
 interface NoticeText {
@@ -70,5 +72,7 @@ const texts: { [K in NoticeKind]: (detail: NoticeDetail[K]) => NoticeText } = {
 /** A node of a newer version may tell what this page does not know. */
 export function noticeText({ kind, detail }: NoticeView): NoticeText {
   const text = (texts as Record<string, ((detail: unknown) => NoticeText) | undefined>)[kind]
-  return text?.(detail) ?? { title: kind, text: t`Reload this page to see the details.` }
+  const shown =
+    'by' in detail && typeof detail.by === 'string' ? { ...detail, by: shownName(detail.by) } : detail
+  return text?.(shown) ?? { title: kind, text: t`Reload this page to see the details.` }
 }

@@ -5,6 +5,7 @@ import { ph, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert } from '@patternfly/react-core'
 import { RelativeTime } from '../../../components/relative-time.tsx'
+import { shownName } from '../../../lib/text/shown-name.ts'
 
 /** How old the newest backup is that would survive the loss of this machine. */
 export function OutsideNote({ status: { outside, last } }: { status: BackupStatus }) {
@@ -24,7 +25,7 @@ export function OutsideNote({ status: { outside, last } }: { status: BackupStatu
         ) : (
           <Trans>
             Latest backup stored off its node: <RelativeTime at={outside.createdAt} />, downloaded by{' '}
-            {ph({ name: outside.by })}.
+            {ph({ name: shownName(outside.by) })}.
           </Trans>
         )}
       </p>

@@ -8,6 +8,7 @@ import { useMutation } from '@tanstack/react-query'
 import { BusyButton } from '../../../components/busy-button.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
+import { shownName } from '../../../lib/text/shown-name.ts'
 
 const looks = {
   waiting: { variant: 'pending', text: t`Pending` },
@@ -97,8 +98,8 @@ function Outcome({ rollout: { state, version, reason, waits, by } }: { rollout: 
   return (
     <Alert variant="info" isInline title={t`Updating to ${version}, one node at a time`}>
       <Trans>
-        Started by {ph({ name: by })}. The update continues even if you close this page or are redirected to
-        another node.
+        Started by {ph({ name: shownName(by) })}. The update continues even if you close this page or are
+        redirected to another node.
       </Trans>
     </Alert>
   )

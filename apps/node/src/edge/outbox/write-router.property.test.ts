@@ -177,6 +177,8 @@ class Site {
   #onDisk(name: string, question: never): unknown {
     const { outbox } = this
     if (name === 'answered') return outbox.answered(question)
+    // The deletions of this test have stored targets without escalations.
+    if (name === 'withdraw') return []
     if (name === 'keep') {
       const { entries } = question as EdgeThreadCalls['keep']['question']
       const whole = entries.map((entry) => ({ ...entry, writer: null }))

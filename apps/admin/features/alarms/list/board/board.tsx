@@ -156,7 +156,9 @@ const Person = memo(function Person({ position, ...person }: AlarmRecipient & { 
       </div>
       <div>
         {!acknowledged && <small>{read ? t`Read` : received ? t`Received` : t`Not received`}</small>}
-        {seenSafeBy !== undefined && <small>{t`Seen safe by ${{ name: isolated(seenSafeBy) }}`}</small>}
+        {seenSafeBy !== undefined && (
+          <small>{t`Seen safe by ${{ name: isolated(shownName(seenSafeBy)) }}`}</small>
+        )}
         {time !== null && (
           <small>{status === 'help' || seenSafeBy !== undefined ? time : t`Acknowledged at ${time}`}</small>
         )}{' '}

@@ -12,12 +12,13 @@ import { RelativeTime } from '../../../../components/relative-time.tsx'
 import { StatusLabel } from '../../../../components/status-label.tsx'
 import { type Column, DataTable } from '../../../../components/tables/data-table.tsx'
 import { api } from '../../../../lib/api.ts'
+import { shownName } from '../../../../lib/text/shown-name.ts'
 import { useAllowed } from '../../../../session/use-session.ts'
 import { refreshCluster } from '../refresh.ts'
 
 const columns: Column<InvitationView>[] = [
   { key: 'state', title: t`State`, cell: (row) => <State row={row} /> },
-  { key: 'by', title: t`Created by`, cell: (row) => row.createdBy, modifier: 'breakWord' },
+  { key: 'by', title: t`Created by`, cell: (row) => shownName(row.createdBy), modifier: 'breakWord' },
   { key: 'made', title: t`Created`, cell: (row) => <RelativeTime at={row.createdAt} /> },
   { key: 'until', title: t`Expires`, cell: (row) => <Until row={row} /> },
   {

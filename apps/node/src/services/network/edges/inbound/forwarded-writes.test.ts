@@ -1,6 +1,8 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { bodyFields, joinTexts, personValue } from '@holdfast/api/contract/node-text'
 import type { OperationFrame } from '@holdfast/api/contract/operations'
 import { expect, test } from 'vitest'
+import type { LeftMessage } from '../../../../state/apply/set-aside.ts'
 import { idOf, TestMachine } from '../../../../state/machine-fixture.ts'
 import { operationOf, operationText } from '../../../../state/operations/codec.ts'
 import type { SessionGuard } from '../../../identity/auth/session-guard.ts'
@@ -98,6 +100,26 @@ test('an edge node is not believed: no other command, no other channel, and noth
   for (const session of [undefined, null, 'invented', idOf('s', 1)])
     expect(await say([0, 1, 1, 'forged', 'text', 0, null], session)).toBe('unauthenticated')
   expect(setAside).toEqual(['elsewhere'])
+})
+
+test("a program's refused message keeps its ID and values, so that an erasure finds the names", async () => {
+  using machine = new TestMachine().setUp().populate()
+  const { directory } = machine.machine
+  directory.people.get(anna).can = ['send']
+  const setAside: LeftMessage[] = []
+  const speakers = new ForwardedWrites({
+    ...{ edge: 1, remote: '', directory, has: () => true, wasThere: () => true },
+    sessions: { demandNetwork: () => {}, find: () => null } as unknown as SessionGuard,
+    conversations: { sentBefore: () => null } as unknown as Conversations,
+    setAside: async (message) => void setAside.push(message),
+  })
+  const { body, nodeText } = bodyFields(joinTexts([personValue({ id: idOf('p', 1), displayName: 'Zoe' })]))
+  const operation = operationOf({ t: 'send', channel: idOf('c', 1), id: 'alert', body }, 1, 2)
+  const writer = { person: anna, changedAt: 0, channel: idOf('c', 1), session: 'ended' }
+  await speakers.say(JSON.parse(operationText({ ...operation, data: { nodeText } })), {
+    ...{ writtenAt: 1, proof: null, writer, settled: () => {}, isOpen: () => true },
+  })
+  expect(setAside).toMatchObject([{ body, operation: { nodeText } }])
 })
 
 test("a pager's credential authorizes only acknowledgements, and only while the pager is approved", async () => {
