@@ -51,6 +51,7 @@ test.each([
   ['2026-13-18 17:05', null],
   ['17:05', null],
   ['', null],
+  ['2027-07-01 08:00 BST', null],
 ])('"%s" is typed for %s', (text, expected) => expect(typedTime(text)).toBe(expected))
 
 test('a time server keeps the clock while it answers', async () => {

@@ -60,10 +60,10 @@ export function clockSetAtMachine(paths: AppliancePaths): number | null {
   }
 }
 
-/** A date with a time of day, by default in UTC; null: the text is not one. */
+/** A date with a time of day, by default in UTC; null: the text is not one, or is ambiguous, because the console shows no warning. */
 export function typedTime(text: string): number | null {
   const reading = readTime(text, 'UTC')
-  if (reading === null || reading.date !== undefined) return null
+  if (reading === null || reading.date !== undefined || reading.warning !== undefined) return null
   return timeInput.safeParse({ at: reading.at }).data?.at ?? null
 }
 

@@ -338,9 +338,9 @@ export const alertCodes = [
   {
     codes: ['program-unassigned:NAME'],
     cause:
-      'A device, outgoing webhook or program with a heartbeat is in a channel that is not [assigned](../operating/integrations.md#assigned-channels) to it. An alert if a source has no channel left.',
+      'A device, outgoing webhook or program with a heartbeat is in a channel that is not [assigned](../operating/integrations.md#assigned-channels) to it. An alert if a source has no channel left, or none with a recipient or a working escalation step.',
     action:
-      'Add it to a channel as an owner or security officer, remove it from the others, or revoke its tokens.',
+      'Add it to a channel as an owner or security officer, remove it from the others, add people to its channel, or revoke its tokens.',
   },
   {
     codes: ['quorum'],

@@ -60,6 +60,33 @@ test('a target outlasts the membership of an administrator who has set it up, bu
   expect(pauseOf(site.directory, own, leads)).toBe('author-cannot-post')
 })
 
+test.each(['0.4.0', '0.5.0'])('both channels are told of a removed target from 0.5.0 on: %s', (version) => {
+  using site = new SourceSite()
+  site.setVersion(version)
+  const [gas, leads] = [
+    site.channel('gas', { members: [helpdesk.id] }),
+    site.channel('leads', { kind: 'announcement' }),
+  ]
+  const team = site.channel('team')
+  save(site, gas, { people: [helpdesk.id, operator.id], channels: [gas, leads, team] })
+  save(site, gas, { people: [operator.id] })
+  site.run(
+    'alarmPolicy.set',
+    { channel: gas, steps: [], newSender: { id: site.newId('p'), name: 'x' } },
+    anna,
+  )
+  const notices = [gas, leads, team].map((id) => site.notices(id, 'untarget'))
+  const expected = [
+    [
+      'Unanswered alarms no longer escalate to the members of #leads, #team.',
+      'Unanswered alarms no longer escalate to otto.',
+    ],
+    ['Unanswered alarms of #gas no longer escalate to this channel.'],
+    [],
+  ]
+  expect(notices).toEqual(version === '0.4.0' ? [[], [], []] : expected)
+})
+
 test('a target of 0.4.0 pauses only in an announcement channel in which no manager may post', () => {
   const pauses = ['announcement', 'group'].map((kind) => {
     using site = new SourceSite()

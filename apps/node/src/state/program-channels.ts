@@ -12,10 +12,18 @@ export const isRouted = ({ can, pushTo }: Pick<PersonRecord, 'can' | 'pushTo'>):
 const hasHeartbeat = ({ settings }: Lookup, { id }: PersonRecord): boolean =>
   settings.get(`heartbeat.${id}`) !== null
 
-/** Whether the program's settings show that it raises or forwards alarms. */
-export function isConfiguredSource(directory: Lookup, program: PersonRecord): boolean {
+/** Whether the node posts alarms of the program that name no channel, so that all its assigned channels receive them. */
+export const isBroadcast = (directory: Lookup, program: PersonRecord): boolean =>
+  program.can?.includes('device') === true || hasHeartbeat(directory, program)
+
+/**
+ * A request carries its own deadline, so any program that may post can raise an alarm. The exception is a chat bot, which may also read:
+ * managers remove it as they do a person, unless its settings show that it raises alarms.
+ */
+export function isSource(directory: Lookup, program: PersonRecord): boolean {
   const { rules, presets } = directory.settings.get(`alarms.source.${program.id}`)
   return (
+    (program.can?.includes('post') === true && !program.can.includes('read')) ||
     isRouted(program) ||
     hasHeartbeat(directory, program) ||
     directory.settings.get(`alarms.rule.${program.id}`) !== null ||

@@ -197,6 +197,12 @@ const dateAndTime =
 
 const isoText = (at: number): string => new Date(at).toISOString().replace(/(:00)?\.000Z$/, 'Z')
 
+/** The offset or time zone at the end of a date and time. */
+export function zoneNamedIn(typed: string): string | undefined {
+  const [bracketed, named = bracketed] = dateAndTime.exec(typed.trim().slice(0, maxLength))?.slice(6) ?? []
+  return named?.replace(/^Z$/i, 'UTC').replace(/^(?:GMT|UTC)(?=[+-])/i, '')
+}
+
 /**
  * Reads a date, optionally followed by a time of day and by an offset or a time zone.
  * @param timeZone applies if the text names none
@@ -205,9 +211,9 @@ const isoText = (at: number): string => new Date(at).toISOString().replace(/(:00
  */
 export function parseTime(typed: string, timeZone: string, now?: number): TimeReading {
   const text = typed.trim().slice(0, maxLength)
-  const [, day = text, time, seconds = '0', fraction = '', half = '', bracketed, named = bracketed] =
-    dateAndTime.exec(text) ?? []
-  const zone = named?.replace(/^Z$/i, 'UTC').replace(/^(?:GMT|UTC)(?=[+-])/i, '') ?? timeZone
+  const [, day = text, time, seconds = '0', fraction = '', half = ''] = dateAndTime.exec(text) ?? []
+  const named = zoneNamedIn(text)
+  const zone = named ?? timeZone
   if (!isTimeZone(zone)) throw refusal(unknownZoneText(zone))
   const date = readDate(day, now === undefined ? undefined : dateAt(now, zone))
   if (date === null)

@@ -13,7 +13,7 @@ import type { Setting } from '../settings/table.ts'
 import { storeSetting } from '../store-setting.ts'
 import { actsByRole } from './access-notices.ts'
 import { openPair } from './channels.ts'
-import { announceRecipients, announceTarget } from './escalation-notices.ts'
+import { announceRecipients, announceRemovedTargets, announceTarget } from './escalation-notices.ts'
 import { insertPerson, personOf } from './people.ts'
 
 interface PolicyPayload
@@ -101,7 +101,7 @@ function prepareStep(saving: Saving, step: EscalationStep, index: number): Store
   }
 }
 
-/** Records the author of each target, and announces the targets that are new or have changed hands. */
+/** Records the author of each target, and announces the targets that are new, removed or have changed hands. */
 function authorize(
   applying: Applying,
   channel: ChannelRecord,
@@ -130,6 +130,8 @@ function authorize(
     if (hasAuthors && target?.kind === 'announcement' && id !== channel.id && (!known.has(id) || isResumed))
       newChannels.add(target)
   }
+  const removed = [...known].filter((id) => authors[id] === undefined)
+  if (hasAuthors) announceRemovedTargets(applying, { source: channel, ids: removed, by })
   for (const target of newChannels) announceTarget(applying, { target, source: channel, by })
   announceRecipients(applying, channel.id, {
     by,

@@ -64,6 +64,33 @@ export function announceTarget(
   })
 }
 
+/** Revokes the notices of `announceRecipients` and `announceTarget`. @param ids the people and channels that no step names any more */
+export function announceRemovedTargets(
+  applying: Applying,
+  { source, ids, by }: { source: ChannelRecord; ids: readonly string[]; by: PersonRecord },
+): void {
+  const { directory } = applying
+  const post = (channel: ChannelRecord, text: NodeText) => {
+    const clientId = ['untarget', applying.auditSeq, channel.no, channel.head].join('-')
+    append(applying, { channel, person: by, clientId, kind: 'notice', ...writtenByNode(applying, text) })
+  }
+  const targets = ids.filter((id) => id !== source.id).flatMap((id) => directory.channels.get(id) ?? [])
+  for (const target of targets.filter(({ kind }) => kind === 'announcement'))
+    post(target, msg`Unanswered alarms of #${source.name ?? ''} no longer escalate to this channel.`)
+  if (source.kind === 'open') return
+  const outside = ids
+    .flatMap((id) => directory.people.get(id) ?? [])
+    .filter(({ no, status }) => status !== 'erased' && !isMember(source, no))
+  while (outside.length > 0) {
+    const names = joinTexts(outside.splice(0, namesPerNotice).map(personValue), ', ')
+    post(source, msg`Unanswered alarms no longer escalate to ${names}.`)
+  }
+  if (targets.length > 0) {
+    const channels = targets.map(({ name }) => `#${name}`).join(', ')
+    post(source, msg`Unanswered alarms no longer escalate to the members of ${channels}.`)
+  }
+}
+
 /** People whom someone else named in a step keep receiving alarms after they have left the channel. */
 export function announceFormerMembers(applying: Applying, channelId: string, left: readonly string[]): void {
   const { directory } = applying

@@ -3,13 +3,14 @@ import { mayDisconnect, type SourceFacts } from '@holdfast/api/contract/permissi
 import { describe, expect, test } from 'vitest'
 import { unassignedChannels } from '../../services/messaging/tokens/assignment-alerts.ts'
 import { AlarmRows } from '../alarms/alarm-rows.ts'
-import { shelvingFields } from '../alarms/alarm-view.ts'
+import { clearingFields, shelvingFields } from '../alarms/alarm-view.ts'
 import type { Actor } from '../commands.ts'
 import { contentOf, owner, rowsOf, sequenceFault, storedDirectory } from '../machine-fixture.ts'
 import { assignedChannels } from '../program-channels.ts'
 import { anna, helpdesk, operator, SourceSite, security } from '../source-fixture.ts'
 
 const device = { can: ['post', 'device'], networks: ['10.0.0.1'] }
+const chatBot = { can: ['read', 'post'] }
 const disconnected = (by: string, source = 'panel') =>
   `${by} disconnected ${source} from this channel. No further alarms are passed on.`
 const withHeartbeat = (site: SourceSite, program: string) =>
@@ -150,14 +151,11 @@ describe('disconnecting a source', () => {
   test.each<[string, object, ((site: SourceSite, program: string, channel: string) => unknown)?]>([
     ['an outgoing webhook', { can: ['read'], pushTo: 'https://tannoy.internal/' }],
     ['a program with a heartbeat', {}, withHeartbeat],
+    ['an incoming webhook that has not rung yet', {}],
+    ['a chat bot with a heartbeat', chatBot, withHeartbeat],
     [
-      'an incoming webhook that has rung',
-      {},
-      (site, program, channel) => site.raise(program, channel, 'disk'),
-    ],
-    [
-      'a program with an alarm rule',
-      {},
+      'a chat bot with an alarm rule',
+      chatBot,
       (site, program) =>
         site.run('token.setAlarmRule', {
           program,
@@ -175,14 +173,39 @@ describe('disconnecting a source', () => {
     expect(site.attempt('channel.removeMembers', payload, anna)).toBe('forbidden')
   })
 
-  test('a manager still removes an ordinary bot, an unassigned device and a redundant group', () => {
+  test.each(['0.4.0', '0.5.0'])(
+    'is refused for a webhook of %s, except where a manager added it',
+    (version) => {
+      using site = new SourceSite()
+      site.setVersion(version)
+      const [fire, lounge] = [site.channel('fire'), site.channel('lounge')]
+      const hook = site.program('hook', [fire])
+      site.setVersion('0.5.0')
+      const remove = (id: string) =>
+        site.attempt('channel.removeMembers', { id, members: [hook], groups: [], byRole: false }, anna)
+      expect(site.marks.ofMember(site.record(fire), site.person(hook))).toEqual({ source: 'equipment' })
+      expect(site.attempt('channel.archive', { id: fire, archived: true }, anna)).toBe('forbidden')
+      expect(remove(fire)).toBe('forbidden')
+      site.add(lounge, [hook], anna)
+      expect([remove(fire), remove(lounge)]).toEqual(['forbidden', 'done'])
+      // A request names its channel, so the second channel does not receive the alarms of the first.
+      site.add(lounge, [hook])
+      expect([site.notices(fire), site.notices(lounge)]).toEqual([
+        [],
+        ['Olga connected hook to this channel.'],
+      ])
+    },
+  )
+
+  test('a manager still removes a chat bot, an unassigned device and a redundant group', () => {
     using site = new SourceSite()
     const { fire, log, panel, group } = withPanel(site, true)
     const remove = (id: string, members: string[], groups: string[] = []) =>
       site.run('channel.removeMembers', { id, members, groups, byRole: false }, anna)
-    const bot = site.program('bot', [log])
+    const bot = site.program('bot', [log], chatBot)
     expect(site.marks.ofMember(site.record(log), site.person(bot))).toEqual({})
-    remove(log, [bot])
+    remove(log, [bot, site.program('display', [log], { can: ['read'] })])
+    expect(site.notices(log).at(-1)).toBe(disconnected(site.person(anna.id).displayName, 'bot'))
     site.add(log, [bot], anna)
     expect(site.perform(bot, log, { t: 'send', body: 'Build passed' })).toBe('done')
     remove(site.channel('lounge', { members: [panel] }), [panel])
@@ -232,6 +255,37 @@ describe('disconnecting a source', () => {
       expect(alerts()).toEqual([])
     },
   )
+})
+
+test.each([device, {}])('a source whose channels ring nobody raises an alert: %o', (fields) => {
+  using site = new SourceSite()
+  const gas = site.channel('gas', { members: [owner.id] })
+  const leads = site.channel('leads', { members: [helpdesk.id], by: owner })
+  const panel = site.program('panel', [gas], fields)
+  const alerts = () =>
+    [...unassignedChannels(site.directory)].flatMap(({ level, code }) => (level === 'alert' ? code : []))
+  const leave = (id: string, by: Actor) =>
+    site.run('channel.removeMembers', { id, members: [by.id], groups: [], byRole: true }, by)
+  const save = (steps: object[]) =>
+    site.run('alarmPolicy.set', { channel: gas, steps, newSender: { id: site.newId('p'), name: 'alarms' } })
+  const raised = ['program-unassigned:panel']
+  // A manager's own channel must not hide the alert.
+  site.channel('lounge', { members: [panel] })
+  expect(alerts()).toEqual([])
+  site.run('channel.setMemberRole', { id: gas, person: owner.id, role: 'manager', byRole: false }, anna)
+  site.add(gas, [operator.id], anna)
+  save([{ afterMs: 0, people: [helpdesk.id], channels: [leads] }])
+  for (const each of [anna, operator, owner]) leave(gas, each)
+  expect(alerts()).toEqual([])
+  site.run('person.suspend', { id: helpdesk.id })
+  expect(alerts()).toEqual(raised)
+  site.add(gas, [owner.id])
+  expect(alerts()).toEqual([])
+  save([])
+  leave(gas, owner)
+  expect(alerts()).toEqual(raised)
+  site.run('token.revoke', { program: panel })
+  expect(alerts()).toEqual([])
 })
 
 describe('subscribing to a source', () => {
@@ -294,6 +348,19 @@ describe('alerts and heartbeat alarms', () => {
     ).toEqual([{}, { shelveKey: 'disk-low' }])
     expect(site.perform(operator.id, ops, { ...terms, source })).toBe('done')
     expect(site.perform(owner.id, ops, { t: 'delete', seq })).toBe('done')
+  })
+
+  test('only those who may mute alerts are offered to clear the taken alarm of an active alert', () => {
+    using site = new SourceSite()
+    const ops = site.channel('ops', { members: [operator.id] })
+    const seq = site.raise(site.alertRule(ops), ops, 'disk-low')
+    expect(site.perform(anna.id, ops, { t: 'acknowledge', seq })).toBe('done')
+    const alarm = alarmAt(site, ops, seq)
+    const offerTo = ({ id }: Actor) =>
+      alarm && clearingFields(site.directory, { alarm, reopensAt: undefined }, site.person(id).no)
+    expect([anna, operator].map(offerTo)).toEqual([{}, { canClear: true }])
+    const clear = ({ id }: Actor) => site.perform(id, ops, { t: 'clearAlarm', seq })
+    expect([anna, operator].map(clear)).toEqual(['forbidden', 'done'])
   })
 
   test.each([

@@ -3,7 +3,8 @@
  *
  * 1. Before a changed record is reloaded, the guard notes the routes of the programs that depend on the record.
  * 2. After the handler, it compares them with their routes now.
- * 3. It refuses the command if a source has lost a route and the actor lacks the right. Otherwise it tells the channels.
+ * 3. It refuses the command if a source has lost a route and the actor lacks the right. Otherwise it tells the channels, also of a
+ *    chat bot's routes.
  *
  * A command gains a route only through an assignment (`program-channels.ts`), or by lifting a block from an assigned one.
  */
@@ -16,9 +17,9 @@ import type { Actor } from '../commands.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import type { RecordKind } from '../effects.ts'
 import { coreSupports } from '../feature-gates.ts'
-import { isConfiguredSource } from '../program-channels.ts'
+import { isBroadcast } from '../program-channels.ts'
 import { scopeOf } from '../settings/table.ts'
-import { connectedChannels, isLive, sourceKindIn } from '../sources.ts'
+import { connectedChannels, isLive, sourceKindOf } from '../sources.ts'
 import { announceRouteChanges, type RouteChange } from './source-notices.ts'
 
 interface Route {
@@ -29,7 +30,7 @@ interface Route {
 
 interface Routing {
   program: PersonRecord
-  isConfigured: boolean
+  source: SourceKind | undefined
   hasHeartbeat: boolean
   /** By channel ID. */
   routes: Map<string, Route>
@@ -87,7 +88,7 @@ export class SourceGuard {
     const isRevoked = directory.sessionsOf(id).length === 0 && !isBuiltIn(directory, id)
     return {
       program,
-      isConfigured: isConfiguredSource(directory, program),
+      source: sourceKindOf(directory, program),
       hasHeartbeat: directory.settings.get(`heartbeat.${id}`) !== null,
       routes: new Map(
         connectedChannels(directory, program).map((each) => [each.id, routeOf(each, program, isRevoked)]),
@@ -99,6 +100,7 @@ export class SourceGuard {
   #compare(before: Routing, by: PersonRecord | undefined): RouteChange[] {
     const after = this.#routingOf(before.program.id) ?? { ...before, routes: new Map<string, Route>() }
     const { program } = after
+    const source = after.source ?? before.source
     const changes: RouteChange[] = []
     const unchanged: ChannelRecord[] = []
     let hasNewChannel = false
@@ -111,13 +113,12 @@ export class SourceGuard {
         if (is?.isLive) unchanged.push(channel)
         continue
       }
-      const source = this.#kindOf(before, program, channel)
       // A program may sign out, which revokes its token.
       if (isLost && by !== undefined && by.id !== program.id)
         demand(disconnectRefusal(by, { source, name: before.program.name }))
-      if (source !== undefined && (isGained || was?.isLive))
+      if (isGained || was?.isLive)
         changes.push({ channel, program, change: isGained ? 'connected' : 'disconnected' })
-      hasNewChannel ||= source === 'equipment' && was === undefined && program.pushTo === null
+      hasNewChannel ||= was === undefined && isBroadcast(this.#applying.directory, program)
     }
     for (const channel of unchanged) {
       if (hasNewChannel) changes.push({ channel, program, change: 'shared' })
@@ -125,10 +126,6 @@ export class SourceGuard {
         changes.push({ channel, program, change: 'unmonitored' })
     }
     return changes
-  }
-
-  #kindOf(before: Routing, program: PersonRecord, channel: ChannelRecord): SourceKind | undefined {
-    return sourceKindIn(this.#applying, program, channel) ?? (before.isConfigured ? 'equipment' : undefined)
   }
 }
 

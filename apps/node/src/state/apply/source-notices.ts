@@ -1,4 +1,4 @@
-/** Tells a channel when the sources that reach it change. */
+/** Tells a channel when the sources and chat bots that reach it change. */
 import { joinTexts, msg, type NodeText, personValue, type TypedValue } from '@holdfast/api/contract/node-text'
 import type { Applying } from '../applying.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'

@@ -48,12 +48,11 @@ export function alarmRefusal(
         : forbidden(msg`Only its sender or a manager of the channel may send a reminder for an alarm.`)
     case 'cancelAlarm':
       return (
-        heartbeatRefusal(alarm) ??
-        (alarm.isOwn ? null : dismissalRefusal(user, alarm)) ??
+        endingRefusal(user, alarm) ??
         (manages ? null : forbidden(msg`Only its sender or a manager of the channel may cancel an alarm.`))
       )
     case 'clearAlarm':
-      return heartbeatRefusal(alarm) ?? clearRefusal(alarm, manages || answersAlarms(user))
+      return endingRefusal(user, alarm) ?? clearRefusal(alarm, manages || answersAlarms(user))
     default:
       return interventionRefusal(operation, alarm, manages || (!alarm.isForEveryone && answersAlarms(user)))
   }
@@ -62,6 +61,10 @@ export function alarmRefusal(
 /** The node raises this alarm only once, so a person who ended it would hide a dead sender. */
 export const heartbeatRefusal = (alarm: Pick<AlarmFacts, 'isHeartbeat' | 'isOwn'>): Refusal | null =>
   alarm.isHeartbeat && !alarm.isOwn ? conflict(heartbeatRemedy) : null
+
+/** Cancelling and clearing both end an alarm, whose fault the node may still observe. */
+const endingRefusal = (user: User, alarm: AlarmFacts): Refusal | null =>
+  heartbeatRefusal(alarm) ?? (alarm.isOwn ? null : dismissalRefusal(user, alarm))
 
 function clearRefusal(alarm: AlarmFacts, isEntitled: boolean): Refusal | null {
   if ((alarm.isForEveryone && !alarm.isTaken) || alarm.isEscalation)

@@ -9,7 +9,7 @@ import { staff } from '../policy-rule.ts'
 import type { User } from './facts.ts'
 import { conflict, forbidden, type Refusal } from './refusal.ts'
 
-/** `equipment`: a device, an outgoing webhook, or a program that raises alarms. `alerts`: the built-in program "Holdfast alerts". */
+/** `equipment`: an outgoing webhook, or any program that may post except a chat bot. `alerts`: the built-in program "Holdfast alerts". */
 export type SourceKind = 'equipment' | 'alerts'
 
 export interface SourceFacts {
@@ -72,7 +72,7 @@ export const silenceRefusal = (user: Holder, { source }: SourceFacts): Refusal |
 
 export const heartbeatRemedy = msg`A heartbeat alarm ends when its source sends again. Acknowledge it, start maintenance, or remove the heartbeat.`
 
-/** For cancelling an alarm, and for deleting its message, while the node itself observes its fault: a missing heartbeat or an alert. */
+/** For cancelling or clearing an alarm, and for deleting its message, while the node itself observes its fault: a missing heartbeat or an alert. */
 export function dismissalRefusal(user: Holder, alarm: SourceFacts): Refusal | null {
   if (mayDisconnect(user, alarm)) return null
   if (alarm.source === 'alerts') return keepsAlerts

@@ -198,3 +198,14 @@ test('an ambiguous zone, shift or time keeps its meaning, and gets a warning', a
   })
   expect(await call('update', { timeZone: 'America/New_York' })).not.toHaveProperty('timeZoneWarning')
 })
+
+test('an override refuses the abbreviations that a role refuses', async () => {
+  const { call } = await planning()
+  const add = (from: string, until: string) => call('addOverride', { people: [cara], from, until })
+  await expect(add('2027-07-01 08:00 BST', '2027-07-02')).rejects.toThrow('Europe/London')
+  await expect(add('2027-07-01', '2027-07-02 08:00 (ist)')).rejects.toThrow('Europe/Dublin')
+  expect(await add('2027-07-01 08:00 Europe/London', '2027-07-02 08:00 UTC+0200')).toMatchObject({
+    from: Date.parse('2027-07-01T07:00Z'),
+    until: Date.parse('2027-07-02T06:00Z'),
+  })
+})

@@ -1,6 +1,6 @@
 /** Turns a planner's input into changes of a role, and computes their effect before they are saved. */
 
-import { addDays, hoursWarning, parseTime } from '@holdfast/api/contract/date-text'
+import { addDays, hoursWarning } from '@holdfast/api/contract/date-text'
 import type {
   DutyCellProblem,
   DutyOverrideInput,
@@ -24,7 +24,7 @@ import { firstGap } from './gaps.ts'
 import { horizonMs } from './roster.ts'
 import { entryCount, gridOf } from './rows.ts'
 import { firstDifference, periodsOf } from './schedule.ts'
-import { canonicalZone, dayMs } from './zoned-time.ts'
+import { canonicalZone, dayMs, parseDutyTime } from './zoned-time.ts'
 
 interface NewOverride {
   from: number
@@ -120,8 +120,8 @@ export class Planner {
   override(role: DutyRole, value: Omit<DutyOverrideInput, 'role'>, personId: string): NewOverride {
     const { directory, roster, clock } = this.#o
     const [now, { timeZone }] = [clock.now(), role]
-    const start = value.from === undefined ? undefined : parseTime(value.from, timeZone, now)
-    const end = parseTime(value.until, timeZone, now)
+    const start = value.from === undefined ? undefined : parseDutyTime(value.from, timeZone, now)
+    const end = parseDutyTime(value.until, timeZone, now)
     const [from, until] = [start?.at ?? now, end.at]
     const excluded =
       end.date &&

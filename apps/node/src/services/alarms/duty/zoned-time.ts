@@ -1,6 +1,6 @@
 /** Converts between wall-clock times and instants. A day is a date, counted from 1970-01-01. */
 
-import { dateOf, dayOf } from '@holdfast/api/contract/date-text'
+import { dateOf, dayOf, parseTime, type TimeReading, zoneNamedIn } from '@holdfast/api/contract/date-text'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { joinTexts, msg } from '@holdfast/api/contract/node-text'
 import { parseTimeZone, timeZoneWarning } from '@holdfast/api/contract/time-zone'
@@ -42,4 +42,11 @@ export function canonicalZone(timeZone: string): string {
       joinTexts([msg`A duty role needs the full name of its time zone.`, advice]),
     )
   }
+}
+
+/** The start or end of an override. It may name only a zone that a role could have. @throws HoldfastError `bad-request` */
+export function parseDutyTime(text: string, timeZone: string, now: number): TimeReading {
+  const reading = parseTime(text, timeZone, now)
+  canonicalZone(zoneNamedIn(text) ?? timeZone)
+  return reading
 }

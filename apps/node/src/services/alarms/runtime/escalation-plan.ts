@@ -3,7 +3,7 @@ import { type Alarm, timerOf } from '../../../state/alarms/alarm.ts'
 import { audienceOf, isAwaited } from '../../../state/alarms/alarm-access.ts'
 import { ringsOnce } from '../../../state/alarms/alarm-states.ts'
 import { firstTextSeq } from '../../../state/alarms/alarm-view.ts'
-import { may } from '../../../state/conversation.ts'
+import { targetReachesSomeone } from '../../../state/alarms/channel-reach.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
 import type { AlarmAges } from './alarm-ages.ts'
@@ -44,20 +44,10 @@ export class EscalationPlan {
     })
   }
 
-  /** A site assumes that an unreplicated target reaches someone. */
   #reachingSteps(channelId: string): ReachingStep[] {
     const known = this.#steps.get(channelId)
     if (known !== undefined) return known
-    const { settings, people, channels } = this.#directory
-    const policy = settings.get(`alarms.policy.${channelId}`)
-    const sender = people.get(policy.senderId ?? '')
-    const reachesSomeone = (id: string) => {
-      const channel = channels.get(id)
-      return (
-        channel === undefined ||
-        (sender !== undefined && may('send', channel, sender) && this.#membersOf(channel.no).size > 0)
-      )
-    }
+    const policy = this.#directory.settings.get(`alarms.policy.${channelId}`)
     const first = policy.steps.map((step) => {
       const named = [...step.people, ...step.channels]
       const targets = step.targets.map((id, index) => ({
@@ -68,7 +58,7 @@ export class EscalationPlan {
         afterMs: step.afterMs,
         roles: step.roles,
         round: 0,
-        targets: targets.filter(({ id }) => reachesSomeone(id)),
+        targets: targets.filter(({ id }) => targetReachesSomeone(this.#directory, policy.senderId, id)),
       }
     })
     const { times = 0, afterMs = 0 } = policy.repeat ?? {}

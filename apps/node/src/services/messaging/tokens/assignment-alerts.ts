@@ -2,14 +2,10 @@
 import { msg, type NodeText, personValue, type TextValue } from '@holdfast/api/contract/node-text'
 import type { Finding } from '../../../platform/alerts.ts'
 import { conjunction, shortList } from '../../../platform/texts.ts'
+import { reachesSomeone } from '../../../state/alarms/channel-reach.ts'
 import { peopleIn } from '../../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
-import {
-  assignedChannels,
-  isConfiguredSource,
-  isUnassigned,
-  postingChannels,
-} from '../../../state/program-channels.ts'
+import { assignedChannels, isBroadcast, isSource, isUnassigned } from '../../../state/program-channels.ts'
 import { isLive } from '../../../state/sources.ts'
 
 const reviewShownMs = 30 * 86_400_000
@@ -24,18 +20,29 @@ const membership = (person: PersonRecord, { name }: ChannelRecord): NodeText =>
 
 export function* unassignedChannels(directory: Directory): Generator<Finding> {
   for (const program of directory.programs()) {
-    if (program.status !== 'active' || !isConfiguredSource(directory, program)) continue
+    if (program.status !== 'active' || !isSource(directory, program)) continue
     const { name } = program
-    const names = [...directory.channelsOf(program.no)]
-      .filter((channel) => channel.archivedAt === null && isUnassigned(directory, program, channel))
-      .map((channel) => channel.name ?? '')
-      .sort()
-    const hasRoute = postingChannels(directory, program).some((channel) => isLive(channel, program))
     const code = `program-unassigned:${name}` as const
-    if (names.length > 0) {
-      const isCutOff = !assignedChannels(directory, program).some((channel) => isLive(channel, program))
-      yield { level: isCutOff ? 'alert' : 'warning', code, message: unassignedText(program, names) }
-    } else if (!hasRoute && program.pushTo === null && directory.sessionsOf(program.id).length > 0)
+    const live = assignedChannels(directory, program).filter((channel) => isLive(channel, program))
+    const mayRing = program.pushTo === null && directory.sessionsOf(program.id).length > 0
+    const unassigned = namesOf(
+      [...directory.channelsOf(program.no)].filter(
+        (channel) => channel.archivedAt === null && isUnassigned(directory, program, channel),
+      ),
+    )
+    if (mayRing && live.length > 0 && !live.some((channel) => reachesSomeone(directory, channel)))
+      yield {
+        level: 'alert',
+        code,
+        message: msg`The alarms of the program ${name} reach nobody, because its channels have no recipient and no working escalation step: ${listed(namesOf(live))}. Add people to one of them.`,
+      }
+    else if (unassigned.length > 0)
+      yield {
+        level: live.length === 0 ? 'alert' : 'warning',
+        code,
+        message: unassignedText(program, unassigned),
+      }
+    else if (mayRing && !hasRoute(directory, program))
       yield {
         level: 'alert',
         code,
@@ -43,6 +50,16 @@ export function* unassignedChannels(directory: Directory): Generator<Finding> {
       }
   }
 }
+
+const namesOf = (channels: readonly ChannelRecord[]): string[] =>
+  channels.map(({ name }) => name ?? '').sort()
+
+/** A program that names the channel in each request may also be meant for direct conversations only. */
+const hasRoute = (directory: Directory, program: PersonRecord): boolean =>
+  (isBroadcast(directory, program)
+    ? assignedChannels(directory, program)
+    : [...directory.channelsOf(program.no)]
+  ).some((channel) => isLive(channel, program))
 
 function unassignedText({ name, can, pushTo }: PersonRecord, names: readonly string[]): NodeText {
   const [list, command] = [listed(names), `holdfast channel add ${names[0]} ${name}`]
