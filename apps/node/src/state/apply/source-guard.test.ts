@@ -214,6 +214,15 @@ describe('disconnecting a source', () => {
     remove(fire, [], [group])
   })
 
+  test('suspending or revoking a chat bot adds no entry to its channel', () => {
+    using site = new SourceSite()
+    const log = site.channel('log')
+    const id = site.program('bot', [log], chatBot)
+    for (const command of ['person.suspend', 'person.resume']) site.run(command, { id })
+    site.run('token.revoke', { program: id })
+    expect(site.notices(log)).toEqual([])
+  })
+
   test('a refusal also takes back the notices that the command has posted', () => {
     using site = new SourceSite()
     const fire = site.channel('fire', { members: [helpdesk.id] })
@@ -276,6 +285,7 @@ test.each([device, {}])('a source whose channels ring nobody raises an alert: %o
   site.add(gas, [operator.id], anna)
   save([{ afterMs: 0, people: [helpdesk.id], channels: [leads] }])
   for (const each of [anna, operator, owner]) leave(gas, each)
+  leave(leads, owner)
   expect(alerts()).toEqual([])
   site.run('person.suspend', { id: helpdesk.id })
   expect(alerts()).toEqual(raised)
@@ -361,6 +371,25 @@ describe('alerts and heartbeat alarms', () => {
     expect([anna, operator].map(offerTo)).toEqual([{}, { canClear: true }])
     const clear = ({ id }: Actor) => site.perform(id, ops, { t: 'clearAlarm', seq })
     expect([anna, operator].map(clear)).toEqual(['forbidden', 'done'])
+  })
+
+  test('a member clears the test alarm of a rule, for which no all-clear comes', () => {
+    using site = new SourceSite()
+    const ops = site.channel('ops')
+    const policy = {
+      channel: ops,
+      clearWithinMs: 600_000,
+      newSender: { id: site.newId('p'), name: 'alarms' },
+    }
+    site.run('alarmPolicy.set', policy, anna)
+    site.perform(site.alertRule(ops), ops, {
+      t: 'send',
+      body: 'Test',
+      ack: { withinMs: 60_000, from: 'any' },
+    })
+    const seq = site.record(ops).head
+    const results = ['acknowledge', 'clearAlarm'].map((t) => site.perform(anna.id, ops, { t, seq }))
+    expect(results).toEqual(['done', 'done'])
   })
 
   test.each([

@@ -39,7 +39,7 @@ interface Routing {
 /** For 1 command. */
 export class SourceGuard {
   readonly #applying: Applying
-  /** By account ID; null: it was no program. */
+  /** By account ID; null: it was no program, or one that only reads. */
   readonly #before = new Map<string, Routing | null>()
 
   constructor(applying: Applying) {
@@ -85,10 +85,12 @@ export class SourceGuard {
     const { directory } = this.#applying
     const program = directory.people.get(id)
     if (!program?.can) return null
+    const source = sourceKindOf(directory, program)
+    if (source === undefined && !program.can.includes('post')) return null
     const isRevoked = directory.sessionsOf(id).length === 0 && !isBuiltIn(directory, id)
     return {
       program,
-      source: sourceKindOf(directory, program),
+      source,
       hasHeartbeat: directory.settings.get(`heartbeat.${id}`) !== null,
       routes: new Map(
         connectedChannels(directory, program).map((each) => [each.id, routeOf(each, program, isRevoked)]),
@@ -116,6 +118,8 @@ export class SourceGuard {
       // A program may sign out, which revokes its token.
       if (isLost && by !== undefined && by.id !== program.id)
         demand(disconnectRefusal(by, { source, name: before.program.name }))
+      // Only staff revoke or suspend a chat bot, and their scripts expect no entry in its channels.
+      if (source === undefined && was && is && isAccountChange(was, is)) continue
       if (isGained || was?.isLive)
         changes.push({ channel, program, change: isGained ? 'connected' : 'disconnected' })
       hasNewChannel ||= was === undefined && isBroadcast(this.#applying.directory, program)
@@ -138,6 +142,9 @@ const routeOf = (channel: ChannelRecord, program: PersonRecord, isRevoked: boole
     isListener: channel.kind === 'announcement' && channel.members.get(program.no)?.role === 'member',
   },
 })
+
+const isAccountChange = ({ blocks: was }: Route, { blocks: is }: Route): boolean =>
+  was.isRevoked !== is.isRevoked || was.isSuspended !== is.isSuspended
 
 const hasNewBlock = ({ blocks: was }: Route, { blocks: is }: Route): boolean =>
   (Object.keys(is) as (keyof Route['blocks'])[]).some((block) => is[block] && !was[block])
