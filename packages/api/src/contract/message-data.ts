@@ -38,7 +38,7 @@ export interface MessageData {
   stillActive?: true
   /** It was sent during a maintenance silence, and notifies nobody. Only a node sets it. */
   silenced?: true
-  /** The message is an escalation step of this alarm. Only a node sets it. */
+  /** The message is an escalation step of this alarm; without `ack`, it announces a change of that alarm. Only a node sets it. */
   escalates?: AlarmRef & {
     step: number
     /** The sequence of the alarm's message; absent: it was queued at a site. */

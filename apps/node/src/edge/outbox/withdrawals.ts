@@ -5,13 +5,14 @@
  * 3. The core stores a tombstone under the message's ID, so a later resend is a duplicate. If the message had already reached the core,
  *    the deletion is an ordinary one. The edge node therefore need not know whether it had.
  *
- * The queued escalations of any deleted message leave the outbox too. The core may refuse both the message and its deletion, and
+ * The queued escalations of any deleted alarm leave the outbox too. The core may refuse both the message and its deletion, and
  * could then not tell these escalations from those of a real alarm.
  */
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { type QueuedTarget, ruleOf } from '@holdfast/api/contract/operations'
 import { withdrawnText } from '@holdfast/api/contract/protocol'
 import type Database from 'better-sqlite3'
+import { AlarmRows } from '../../state/alarms/alarm-rows.ts'
 import { messageKey } from '../../state/keys.ts'
 import { type Operation, parseOperation } from '../../state/operations/codec.ts'
 import type { Replica } from '../replica/replica.ts'
@@ -62,7 +63,9 @@ export class Withdrawals {
     if (n === undefined || message === undefined) return []
     const target = targetKey(this.#replica, { queued: message })
     if (!deletion.queued || target.personNo !== deletion.personNo || this.#replica.placeOf(target) !== null)
-      return this.#escalationsOf(message.from, [message.id], ['id']).map((each) => each.n)
+      return this.#hasLaterReport(message, deletion.channelNo)
+        ? []
+        : this.#escalationsOf(message.from, [message.id], ['id']).map((each) => each.n)
     const own = this.#withDependents(message).filter((each) => each.n !== n)
     const ids = [message.id, ...own.flatMap(({ name, clientId }) => (name === 'edit' ? clientId : []))]
     const copies = this.#escalationsOf(message.from, ids, ['id', 'revision']).flatMap((copy) =>
@@ -72,6 +75,25 @@ export class Withdrawals {
       .prepare('INSERT OR REPLACE INTO withdrawn (personNo, clientId, deletion) VALUES (?, ?, ?)')
       .run(target.personNo, target.clientId, n)
     return [...own, ...copies].map((each) => each.n)
+  }
+
+  /** Whether the alarm that a message opened may continue without it, and so still needs its escalations. */
+  #hasLaterReport(message: QueuedTarget, channelNo: number): boolean {
+    const rows = new AlarmRows(this.#replica)
+    const stored = rows.ofRef(message)
+    if (stored && rows.remainingReports(stored, 1, stored.seq + 1).length > 0) return true
+    const { personNo } = targetKey(this.#replica, { queued: message })
+    const reports = this.#mentioning('ack').filter(
+      (each) => each.personNo === personNo && each.channelNo === channelNo,
+    )
+    const first = stored
+      ? rows.message(channelNo, stored.seq)
+      : reports.find(({ clientId }) => clientId === message.id)
+    const faultOf = ({ data, body }: NonNullable<typeof first>) => data?.alarmKey ?? body
+    return (
+      first !== undefined &&
+      reports.some((each) => each.clientId !== message.id && faultOf(each) === faultOf(first))
+    )
   }
 
   /** A queued message, and the operations that act on it. */

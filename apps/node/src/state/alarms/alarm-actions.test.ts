@@ -47,7 +47,9 @@ describe.each(['0.4.0', '0.5.0'])('with a core of %s', (version) => {
     expect(stateIn040(alarm(sent))).toBe('taken')
     const { ref } = perform(anna, { t: 'edit', seq: sent.seq, body: 'WEST exit' })
     expect(answer(olga, outdated).code).toBe('conflict')
-    expect(alarm(sent)).toMatchObject({ closed: null, taken: null, step: 0, timer: `${ref.from} ${ref.id}` })
+    // From 0.5.0 on, the posted step stays due.
+    const step = version === '0.4.0' ? 0 : 1
+    expect(alarm(sent)).toMatchObject({ closed: null, taken: null, step, timer: `${ref.from} ${ref.id}` })
     expect(rows.acknowledgements(alarm(sent).id)).toEqual([])
     answer(olga, escalate(sent, { revision: ref.id }))
     expect(alarm(sent).closed).toMatchObject({ reason: 'acknowledged', by: olga })

@@ -143,6 +143,7 @@ export abstract class AlarmActions implements Rules {
     alarm: Alarm,
     { clientId, position, textSeq, at }: AlarmEdit,
     changes: Partial<Alarm>,
+    keepsSteps = false,
   ): void {
     const revised: Alarm = {
       ...alarm,
@@ -157,7 +158,7 @@ export abstract class AlarmActions implements Rules {
     this.addRecipients(alarm)
     this.update(
       this.restartsDeadline(alarm, at)
-        ? { ...revised, timer: revisionId(revised), step: 0, escalatedEarly: null }
+        ? { ...revised, timer: revisionId(revised), ...(!keepsSteps && { step: 0, escalatedEarly: null }) }
         : revised,
       revised.handedBack ? 'handed-back' : isReopened(revised) ? 'reopened' : 'revised',
     )

@@ -236,6 +236,18 @@ export class AlarmRows implements AlarmSource {
     return this.#rows.all<{ key: number }>(sql, ...range, seq, limit).map(({ key }) => seqOf(key))
   }
 
+  /** Sequences of the messages that ask for an alarm's acknowledgement and are neither deleted nor expired, newest first. */
+  remainingReports({ channelNo, seq }: Alarm, limit: number, fromSeq = 0): number[] {
+    const sql = `SELECT key FROM message WHERE key >= ? AND key < ? AND kind = 0 AND body <> ''
+      AND (key = ? OR data ->> 'joins' = ? AND data ->> 'ack' IS NOT NULL) ORDER BY key DESC LIMIT ?`
+    const keys = [
+      messageKey(channelNo, Math.max(seq, fromSeq)),
+      messageKey(channelNo + 1, 0),
+      messageKey(channelNo, seq),
+    ]
+    return this.#rows.all<{ key: number }>(sql, ...keys, seq, limit).map(({ key }) => seqOf(key))
+  }
+
   /** A channel's newest alarms from a sequence on, open or closed, newest first. */
   newest(channelNo: number, fromSeq: number, limit: number): Alarm[] {
     return this.#select('channelNo = ? AND seq >= ? ORDER BY seq DESC LIMIT ?', channelNo, fromSeq, limit)
@@ -244,7 +256,8 @@ export class AlarmRows implements AlarmSource {
   /** A channel's alarms for anyone that were taken in this period, and are neither cleared nor deleted. */
   takenBetween(channelNo: number, from: number, until: number): Alarm[] {
     const where = `channelNo = ? AND clearedAt IS NULL AND closedAt BETWEEN ? AND ? AND +closeReason = 'acknowledged' AND ackFrom = 'any'
-      AND +escalates IS NULL AND +state IS NOT 'ended' AND (SELECT body <> '' FROM message WHERE key = alarm.channelNo * 4294967296 + alarm.seq)`
+      AND +escalates IS NULL AND +state IS NOT 'ended'
+      AND (+state IS 'taken' OR (SELECT body <> '' FROM message WHERE key = alarm.channelNo * 4294967296 + alarm.seq))`
     return this.#select(where, channelNo, from, until)
   }
 
@@ -328,13 +341,15 @@ export class AlarmRows implements AlarmSource {
 
 /**
  * Removes a channel's alarms from sequence `from` up to, but excluding, `to`, together with their change notes. Edge nodes
- * need no notes, because they follow the channel's floor.
+ * need no notes, because they follow the channel's floor. An alarm stays while its current text is at `to` or later, unless only the rules
+ * of an earlier release have written it.
  * @returns the IDs of those that were unacknowledged
  */
 export function removeAlarms(rows: RowReader, channelNo: number, from: number, to: number): string[] {
   const removed = rows.all<{ id: string; closeReason: string | null; state: string | null }>(
-    'DELETE FROM alarm WHERE channelNo = ? AND seq >= ? AND seq < ? RETURNING id, closeReason, state',
-    ...[channelNo, from, to],
+    `DELETE FROM alarm WHERE channelNo = ? AND seq >= ? AND seq < ? AND (state IS NULL OR ifnull(textSeq, 0) < ?)
+     RETURNING id, closeReason, state`,
+    ...[channelNo, from, to, to],
   )
   for (const { id } of removed)
     for (const sql of [

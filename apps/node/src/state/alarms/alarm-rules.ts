@@ -79,7 +79,8 @@ export class AlarmRules extends OperatorActions {
     if (alarm === undefined || edit.isNote || !isAnswerable(alarm)) return
     const earlier =
       alarm.taken === null ? textsOf(alarm).filter(([position]) => position !== edit.textSeq) : []
-    this.revise(alarm, edit, { digest: null, earlier: limited(earlier) })
+    // The targets of its steps have the wrong text, so those steps stay due. An alarm for everyone first collects its new answers.
+    this.revise(alarm, edit, { digest: null, earlier: limited(earlier) }, alarm.ack.from === 'any')
   }
 
   /** Each return of a flapping fault is a new alarm, so the button that someone presses may belong to an earlier one. */

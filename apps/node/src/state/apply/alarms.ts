@@ -1,5 +1,6 @@
 /** Runs the alarm rules on the database, and audits their results. */
 
+import type { MessageData } from '@holdfast/api/contract/message-data'
 import {
   type Acknowledgement,
   type Alarm,
@@ -21,7 +22,7 @@ import { alarmMessageOf } from '../alarms/alarm-message.ts'
 import { performOnAlarm } from '../alarms/alarm-operations.ts'
 import { AlarmRows, alarmRowOf, removeAlarms } from '../alarms/alarm-rows.ts'
 import { rulesFor } from '../alarms/alarm-rules.ts'
-import { alarmLimits } from '../alarms/alarm-states.ts'
+import { alarmLimits, stateOf } from '../alarms/alarm-states.ts'
 import type { Applying, Handler, Handlers } from '../applying.ts'
 import { type Actor, systemActor } from '../commands.ts'
 import type { Participant } from '../conversation.ts'
@@ -32,6 +33,7 @@ import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import { archiveAcknowledgements, recordChange } from './alarm-timeline.ts'
 import type { Stored } from './entries.ts'
+import { announceCancellation, announceCorrection, announceDeletion } from './escalation-updates.ts'
 
 /** `@id, @channelNo, …`: a named parameter for each column of the table. */
 let parameters: string | undefined
@@ -165,6 +167,8 @@ export function reviseAlarm(
   if (alarm === undefined) return
   const isNote = alarms.message(channelNo, textSeq)?.data?.ack === undefined
   alarms.rules.edit?.(alarm.id, { clientId, position, textSeq, isNote, at: applying.at })
+  const revised = alarms.get(alarm.id)
+  if (revised?.revision === clientId) announceCorrection(applying, revised, textSeq)
 }
 
 /** Whether an acknowledgement covers the current content. Without `shown`, it covers the entries that its node had. */
@@ -207,15 +211,32 @@ export function applyAlarmOperation(
     name === 'acknowledge'
       ? rules.acknowledge(alarm.id, { personNo, at, site }, { answer, isOutdated })
       : performOnAlarm(operation, alarm, { ...by, source: alarms, rules, directory, at, site })
+  if (name === 'cancelAlarm') announceCancellation(applying, alarm)
   return isNew ? { seq } : { seq, duplicate: true }
 }
 
-/** Deleting a message cancels the alarm that it opened, but not one that it joined. */
-export function cancelAlarmOf(applying: Applying, key: number, actor: Actor): void {
+/**
+ * Call it after a deletion. An alarm is cancelled with its last report; while a core node is older, with its first.
+ * @param formerData the message's `data` until then
+ */
+export function cancelAlarmOf(
+  applying: Applying,
+  key: number,
+  formerData: string | null,
+  actor: Actor,
+): void {
   const alarms = new StoredAlarms(applying, actor)
-  const alarm = alarms.ofMessage(channelNoOf(key), seqOf(key))
+  const isLinked = coreSupports(applying.directory, 'linkedCopies')
+  const { joins, ack }: MessageData = JSON.parse(formerData ?? '{}')
+  const alarm = alarms.ofMessage(channelNoOf(key), (isLinked && ack && joins) || seqOf(key))
   const by = applying.directory.people.get(actor.id)?.no ?? null
-  if (alarm?.seq !== seqOf(key)) return
+  if (alarm === undefined || (!isLinked && alarm.seq !== seqOf(key))) return
+  const isLast = !isLinked || alarms.remainingReports(alarm, 1).length === 0
+  announceDeletion(applying, alarm, seqOf(key), isLast)
+  if (isLast) cancel(applying, alarms, alarm, by)
+}
+
+function cancel(applying: Applying, alarms: StoredAlarms, alarm: Alarm, by: number | null): void {
   alarms.rules.close(alarm.id, 'cancelled', applying.at, by)
   if (alarm.alarmKey === null || !coreSupports(applying.directory, 'linkedCopies')) return
   // The key is part of the message, and often says as much as its text.
@@ -237,12 +258,39 @@ export function closeCompleteAlarms(applying: Applying, actor: Actor): void {
   for (const alarm of alarms.open()) alarms.rules.closeIfComplete(alarm, applying.at)
 }
 
-/** Removes the alarms of the messages that retention removes. Open ones expire first, which closes their escalations. */
+/** Removes the alarms whose last reports retention removes. Open ones expire first, which closes their escalations. */
 export function dropAlarms(applying: Applying, channel: ChannelRecord, floor: number): void {
+  const kept = coreSupports(applying.directory, 'linkedCopies') ? keepReported(applying, channel, floor) : []
   const sql = `SELECT id FROM alarm WHERE channelNo = ? AND seq < ? AND (closeReason IS NULL OR state = 'cleared') ORDER BY seq`
   const ids = applying.all<{ id: string }>(sql, channel.no, floor).map(({ id }) => id)
-  expire(applying, { ids }, systemActor)
+  expire(applying, { ids: ids.filter((id) => !kept.includes(id)) }, systemActor)
   removeAlarms(applying, channel.no, 0, floor)
+}
+
+/** Lets the alarms that begin below the floor continue with their later reports. @returns their IDs */
+function keepReported(applying: Applying, channel: ChannelRecord, floor: number): string[] {
+  const alarms = new StoredAlarms(applying, systemActor)
+  const sql = `SELECT id FROM alarm WHERE channelNo = ? AND seq < ? AND +grouped > 0 AND +state IS NOT 'ended' ORDER BY seq`
+  return applying.all<{ id: string }>(sql, channel.no, floor).flatMap(({ id }) => {
+    const alarm = alarms.get(id)
+    if (alarm === undefined || stateOf(alarm) === 'ended') return []
+    const [newest] = alarms.remainingReports(alarm, 1, floor)
+    if (newest === undefined) {
+      // Its row outlasts this floor if its current text is a later, deleted message.
+      if ((alarm.textSeq ?? 0) >= floor) cancel(applying, alarms, alarm, null)
+      return []
+    }
+    const textSeq = (alarm.textSeq ?? 0) < floor ? newest : alarm.textSeq
+    const earlier = alarm.earlier.filter(([position]) => position >= floor && position !== textSeq)
+    if (textSeq !== alarm.textSeq || earlier.length < alarm.earlier.length || alarm.state === null) {
+      alarms.update({ ...alarm, state: stateOf(alarm), textSeq, earlier }, 'changed')
+      // An edge node may get the floor first, and remove these with the alarm's previous row.
+      applying.changed('alarm_recipients', id)
+      for (const { personNo } of alarms.acknowledgements(id))
+        applying.changed('acknowledgement', `${personNo} ${id}`)
+    }
+    return id
+  })
 }
 
 /** The proposer decides that alarms have expired, because their age is measured with its monotonic clock. */

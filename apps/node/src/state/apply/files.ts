@@ -376,7 +376,7 @@ const remove: Handler<{ id: string; entry: string }> = (applying, { id, entry },
       key,
     )
     releaseUnshown(applying, key, left)
-    if (text === '') cancelAlarmOf(applying, key, actor)
+    if (text === '') cancelAlarmOf(applying, key, formerData, actor)
     if (text === '' && applying.run('DELETE FROM pin WHERE key = ?', key).changes > 0)
       applying.changed('channel', channel.id)
     followOriginal(applying, { key, body, data: formerData })

@@ -137,7 +137,7 @@ export const applyDelete: OnMessage = (applying, { clientId, edge }, { channel, 
     row.key,
   )
   releaseFiles(applying, row.key, row.key + 1)
-  cancelAlarmOf(applying, row.key, actorOf(person))
+  cancelAlarmOf(applying, row.key, row.data, actorOf(person))
   if (applying.run('DELETE FROM pin WHERE key = ?', row.key).changes > 0)
     applying.changed('channel', channel.id)
   applying.audit(actorOf(person), {

@@ -2,13 +2,14 @@
 
 import { msg } from '@holdfast/api/contract/node-text'
 import { kindNumber, type OperationName, operations, ruleOf } from '@holdfast/api/contract/operations'
-import { admitAlarmDeletion, admitParticipant } from '../alarms/alarm-access.ts'
+import { admitAlarmDeletion, admitParticipant, isAlarmOperation } from '../alarms/alarm-access.ts'
 import { AlarmRows } from '../alarms/alarm-rows.ts'
 import { type Applying, refuse } from '../applying.ts'
 import type { Participant } from '../conversation.ts'
+import { coreSupports } from '../feature-gates.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
-import { admitTarget, type TargetRow, targetSql } from '../operations/target.ts'
+import { admitTarget, type TargetRow, targetSql, withRemainingTarget } from '../operations/target.ts'
 import { applyAlarmOperation } from './alarms.ts'
 import { applyAnnotation } from './annotations.ts'
 import { applyRelease, applySilence, applyTake } from './duty-operations.ts'
@@ -58,7 +59,7 @@ export function applyOperation(applying: Applying, operation: Operation): Stored
   if (queued === undefined) return handlers[name](applying, operation, by)
   const sender = directory.people.get(queued.from)?.no ?? 0
   const sql = 'SELECT key FROM message WHERE sender = ? AND clientId = ?'
-  const key = applying.get<{ key: number }>(sql, sender, queued.id)?.key
+  const key = applying.get<{ key: number }>(sql, sender, queued.id)?.key ?? keptAlarmKey(applying, operation)
   if (key !== undefined && channelNoOf(key) === channelNo)
     return handlers[name](applying, { ...operation, target: seqOf(key) }, by)
   const { target, withdraws } = ruleOf(name)
@@ -70,6 +71,14 @@ export function applyOperation(applying: Applying, operation: Operation): Stored
   return refuse('not-found', msg`The queued message that this refers to was not delivered.`)
 }
 
+/** An alarm that has outlasted the retention of its first message is still addressed by that message's ID. */
+function keptAlarmKey(applying: Applying, { name, queued }: Operation): number | undefined {
+  if (!queued || !isAlarmOperation(name) || !coreSupports(applying.directory, 'linkedCopies'))
+    return undefined
+  const alarm = new AlarmRows(applying).ofRef(queued)
+  return alarm && messageKey(alarm.channelNo, alarm.seq)
+}
+
 /** For an operation that acts on a message: a repeated one succeeds even if the message has changed since. */
 function onMessage(apply: OnMessage): Handler {
   return (applying, operation, by) => {
@@ -78,7 +87,9 @@ function onMessage(apply: OnMessage): Handler {
     const earlier =
       kindNumber(kind) < 0 ? null : storedBefore(applying, { channelNo, personNo, clientId, kind })
     if (earlier) return earlier
-    const row = applying.get<TargetRow>(targetSql, messageKey(channelNo, target ?? 0))
-    return apply(applying, operation, { ...by, row: admitTarget(operation, row, by, applying.directory) })
+    const admitted = withRemainingTarget(operation, new AlarmRows(applying), applying.directory)
+    const found = applying.get<TargetRow>(targetSql, messageKey(channelNo, admitted.target ?? 0))
+    const row = admitTarget(admitted, found, by, applying.directory)
+    return apply(applying, operation, { ...by, row: { ...row, key: messageKey(channelNo, target ?? 0) } })
   }
 }

@@ -130,7 +130,7 @@ const isRinging = (applying: Applying, key: number, copy: CurrentCopy): boolean 
 
 const hasEnded = (applying: Applying, key: number, copy: CurrentCopy, text: NodeText | null): boolean =>
   copy.isEscalation &&
-  (copy.isOriginalGone || (text !== null && !quotesText(text))) &&
+  (text === null ? copy.isOriginalGone : copy.isAlarmGone || !quotesText(text)) &&
   !isRinging(applying, key, copy)
 
 function refresh(applying: Applying, key: number, change?: TextChange): void {
@@ -184,7 +184,7 @@ function revise(applying: Applying, key: number, { body, data }: Content): void 
   const { seq } = append(applying, { ...entry, channel, person, kind, target, body, data })
   applying.run('UPDATE message SET body = ?, data = ?, revision = ? WHERE key = ?', body, data, seq, key)
   if (kind === 'delete') {
-    cancelAlarmOf(applying, key, systemActor)
+    cancelAlarmOf(applying, key, row.data, systemActor)
     if (applying.run('DELETE FROM pin WHERE key = ?', key).changes > 0)
       applying.changed('channel', channel.id)
     applying.audit(systemActor, {

@@ -5,7 +5,8 @@ import { msg } from '@holdfast/api/contract/node-text'
 import { operations } from '@holdfast/api/contract/operations'
 import { isAccessNotice } from '@holdfast/api/contract/permissions/messages'
 import type { Row } from '@holdfast/db'
-import { isAlarmResponse } from '../alarms/alarm-access.ts'
+import { isAlarmOperation, isAlarmResponse } from '../alarms/alarm-access.ts'
+import type { AlarmRows } from '../alarms/alarm-rows.ts'
 import { admit, admitChange, admitRewrite, type Participant } from '../conversation.ts'
 import type { Directory } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
@@ -47,6 +48,18 @@ export function admitAuthor(
 ): void {
   const { target } = operations[name]
   if (target === 'own' || target === 'managed') admitChange(target === 'own' ? 'edit' : 'delete', message, by)
+}
+
+/** An alarm keeps the sequence of its first message. If that is deleted or has expired, its newest report decides the access. */
+export function withRemainingTarget(
+  operation: Operation,
+  alarms: AlarmRows,
+  directory: Directory,
+): Operation {
+  const { name, channelNo, target } = operation
+  if (target === null || !isAlarmOperation(name) || !coreSupports(directory, 'linkedCopies')) return operation
+  const alarm = alarms.message(channelNo, target)?.body ? undefined : alarms.ofMessage(channelNo, target)
+  return alarm ? { ...operation, target: alarms.remainingReports(alarm, 1)[0] ?? target } : operation
 }
 
 /** @throws HoldfastError unless the operation may act on this row */

@@ -6,7 +6,7 @@ import type { MessageData } from '@holdfast/api/contract/message-data'
 import { inEnglish, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Row } from '@holdfast/db'
 import { firstEscalated } from '../alarm-policy.ts'
-import { isReopened } from '../alarms/alarm.ts'
+import { type Alarm, isReopened } from '../alarms/alarm.ts'
 import { AlarmRows } from '../alarms/alarm-rows.ts'
 import { alarmText } from '../alarms/alarm-view.ts'
 import type { Applying } from '../applying.ts'
@@ -59,6 +59,14 @@ export class CurrentCopy {
   get isOriginalGone(): boolean {
     const { escalates } = this.#copy.data
     return escalates !== undefined && this.#find(alarmId(escalates)) === 'gone'
+  }
+
+  /** Whether no report of its alarm remains. */
+  get isAlarmGone(): boolean {
+    const { escalates } = this.#copy.data
+    if (escalates === undefined || !this.isOriginalGone) return false
+    const alarm = this.#rows.ofRef(escalates)
+    return alarm === undefined || this.#newestReport(alarm) === undefined
   }
 
   /** Whether the alarm that it escalates is still open. */
@@ -127,10 +135,15 @@ export class CurrentCopy {
     const { escalates } = this.#copy.data
     const alarm = escalates && this.#rows.ofRef(escalates)
     if (escalates === undefined || alarm === undefined) return undefined
-    const key = messageKey(alarm.channelNo, this.#rows.joinedSeqs(alarm, 1)[0] ?? alarm.seq)
+    const key = messageKey(alarm.channelNo, this.#newestReport(alarm) ?? 0)
     const row = this.#applying.get<Original>(`${originalSql} WHERE key = ? AND body <> ''`, key)
     if (row === undefined || !this.mayReceive(key)) return undefined
     return quoteOf(alarmId({ from: escalates.from, id: row.clientId }), this.#contentOf(row))
+  }
+
+  #newestReport(alarm: Alarm): number | undefined {
+    const floor = this.#applying.directory.channelsByNo.get(alarm.channelNo)?.floor
+    return this.#rows.remainingReports(alarm, 1, floor)[0]
   }
 
   /** A site forwards urgent messages first, so an escalation may precede the edit whose text it has. */

@@ -377,3 +377,145 @@ test('a shortened text is a valid, marked beginning that still refers to its ori
     { seed: 72, numRuns: 100 },
   )
 })
+
+describe('the person who took an alarm through its escalation', () => {
+  function taken(version?: string, frame = {}) {
+    const w = ward(version)
+    const original = w.send('Give 50 mg', frame)
+    const copy = w.copy(original, { isLegacy: version !== undefined })
+    w.answer(ben, copy)
+    const sql =
+      'SELECT body FROM message WHERE key >> 32 = 2 AND key > ? AND kind = 0 AND priority = 2 ORDER BY key'
+    const told = () =>
+      w.machine.db
+        .prepare(sql)
+        .pluck()
+        .all(2 * 2 ** 32 + copy.seq)
+    return { ...w, original, told }
+  }
+  const about = 'An escalated alarm from Panel in #ward was'
+
+  test('gets a correction as an urgent message, which outlasts an acknowledgement but not a deletion', () => {
+    const w = taken()
+    const edit = w.edit(w.original, 'Give 5 mg')
+    expect(w.alarm(w.original)).toMatchObject({ closed: null, step: 1 })
+    w.answer(olga, w.original, { shown: edit.ref.id })
+    expect(w.told()).toEqual([`Corrected: Give 5 mg\n\n${about} corrected.`])
+    w.remove(w.original)
+    expect(w.told()).toEqual(['', `${about} deleted.`])
+    expect(w.stored()).not.toContain(' mg')
+    expect(sequenceFault(w.machine.db)).toBeNull()
+  })
+
+  test('gets the correction of a roll call, whose deadline starts again', () => {
+    const w = taken(undefined, { ack: rollCall })
+    w.edit(w.original, 'Give 5 mg')
+    expect([w.alarm(w.original).step, w.told()]).toEqual([0, [`Corrected: Give 5 mg\n\n${about} corrected.`]])
+  })
+
+  test('learns of a correction without its text after their target was removed', () => {
+    const w = taken()
+    w.setSteps([])
+    w.edit(w.original, 'Give 5 mg')
+    expect(w.told()).toEqual([`${about} corrected.`])
+  })
+
+  test.each([{}, { alarmKey: undefined }])('learns of its cancellation once: %o', (frame) => {
+    const w = taken(undefined, frame)
+    for (const _ of [1, 2]) w.perform(anna, { t: 'cancelAlarm', seq: w.original.seq })
+    expect(w.told()).toEqual([`${about} cancelled.\n\nGive 50 mg`])
+  })
+
+  test('is not rung for the deletion of an alarm that ended a day ago', () => {
+    const w = taken(undefined, { alarmKey: undefined })
+    w.wait(dayMs)
+    w.remove(w.original)
+    expect(w.told()).toEqual([])
+  })
+
+  test('gets nothing while a core node runs 0.4.0', () => {
+    const w = taken('0.4.0')
+    w.edit(w.original, 'Give 5 mg')
+    expect(w.alarm(w.original).step).toBe(0)
+    w.remove(w.original)
+    expect(w.told()).toEqual([])
+  })
+})
+
+describe.each(['remove', 'expire'] as const)('a grouped alarm that loses its first message: %s', (end) => {
+  function grouped(texts: string[], version?: string) {
+    const w = ward(version)
+    const [first, second] = texts.map((text) => w.send(text))
+    const loseFirst = () => {
+      if (end === 'remove') return w.remove(first)
+      w.passDays(3)
+      w.machine.control('channel.expire', { id: idOf('c', 1), floor: second.seq }, systemActor)
+    }
+    return { ...w, first, second, loseFirst }
+  }
+
+  test('keeps ringing and escalating with the later text, and ends with it', () => {
+    const w = grouped(['Gas sensor test', 'Evacuate'])
+    const copy = w.copy(w.first)
+    w.send('A note', { ack: undefined })
+    w.loseFirst()
+    expect(w.alarm(w.second)).toMatchObject({ state: 'ringing', alarmKey: 'k' })
+    expect([w.text(w.first), w.alarm(copy).closed]).toEqual(['Evacuate', null])
+    expect(w.body(w.copy(w.first))).toMatch(/^Evacuate\n\n/)
+    expect(w.stored()).not.toContain('sensor')
+    w[end](w.second)
+    expect([w.rows.open(), w.rows.latestWithKey({ channelNo: 1, senderNo: anna }, 'k')]).toEqual([
+      [],
+      undefined,
+    ])
+    expect(w.stored()).not.toContain('Evacuate')
+  })
+
+  test.each(['seq', 'ID'])('is still answered by the %s of that message', (by) => {
+    const w = grouped(['Gas sensor test', 'Evacuate'])
+    const copy = w.copy(w.first)
+    w.loseFirst()
+    const target = by === 'ID' && { seq: 0, queued: { from: w.first.ref.from, id: w.first.ref.id } }
+    expect(w.answer(ben, w.first, target).code).toBe('conflict')
+    expect(w.answer(ben, w.first, { ...target, shown: w.second.ref.id }).code).toBeUndefined()
+    expect(w.alarm(w.first).state).toBe('taken')
+    expect(w.body(copy)).toMatch(/^Evacuate\n/)
+    w.perform(anna, { t: 'cancelAlarm', seq: w.first.seq })
+    expect(w.alarm(w.first).state).toBe('ended')
+  })
+
+  test('stays taken with the text of a repeat, until its all-clear', () => {
+    const w = grouped(['Pump off', 'Pump off'])
+    w.answer(ben, w.first)
+    w.loseFirst()
+    expect([w.text(w.first), w.rows.takenBetween(1, 0, Infinity).length]).toEqual(['Pump off', 1])
+    w.clear()
+    expect(w.alarm(w.first).state).toBe('ended')
+  })
+
+  test('ends if its later text was deleted before', () => {
+    const w = grouped(['Gas sensor test', 'Evacuate'])
+    w.remove(w.second)
+    expect(w.text(w.first)).toBe('Gas sensor test')
+    w.loseFirst()
+    expect(w.alarm(w.first)).toMatchObject({ state: 'ended', alarmKey: null })
+  })
+
+  test('ends while a core node runs 0.4.0', () => {
+    const w = grouped(['Gas sensor test', 'Evacuate'], '0.4.0')
+    w.loseFirst()
+    expect(w.rows.open()).toEqual([])
+  })
+})
+
+test("a site's queued deletions end a grouped alarm only with its last report", () => {
+  const w = ward()
+  const reports = [w.send('Gas sensor test'), w.send('Evacuate')]
+  const overlay = w.overlay()
+  const states = reports.map(({ seq }) => {
+    const frame = { t: 'delete', channel: idOf('c', 1), id: `delete-${seq}`, seq }
+    overlay.apply({ ...operationOf(frame, 1, anna), at: dayMs })
+    return overlay.get(w.alarm(reports[0]).id).state
+  })
+  expect(states).toEqual(['ringing', 'ended'])
+})

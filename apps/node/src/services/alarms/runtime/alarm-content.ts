@@ -24,10 +24,12 @@ export interface AlarmContent {
 export function storedContent(rows: AlarmRows, alarm: Alarm): AlarmContent | undefined {
   const { channelNo, seq, textSeq, closed, grouped, reportedAt } = alarm
   const content = rows.message(channelNo, textSeq ?? seq)
-  if (content === undefined || closed !== null || grouped === 0) return content
-  if (reportedAt === null) return allTexts(rows, alarm, content)
-  // After a deletion, the previous message is the current one again.
-  return content.body === '' ? rows.message(channelNo, rows.joinedSeqs(alarm, 1)[0] ?? seq) : content
+  if (content === undefined || grouped === 0) return content
+  if (reportedAt === null) return closed === null ? allTexts(rows, alarm, content) : content
+  // After a deletion, the newest remaining report is the current one.
+  return content.body === ''
+    ? rows.message(channelNo, rows.remainingReports(alarm, 1)[0] ?? textSeq ?? seq)
+    : content
 }
 
 /** The texts that an alarm shows. */
@@ -70,7 +72,7 @@ function allTexts(
   { data: { format: _, ...data } = {} }: AlarmContent,
 ): AlarmContent {
   const seqs = [...rows.joinedSeqs(alarm, groupedMessages), alarm.seq]
-  const texts = [...new Set(seqs.map((seq) => alarmText(rows.message(alarm.channelNo, seq))))]
+  const texts = [...new Set(seqs.map((seq) => alarmText(rows.message(alarm.channelNo, seq))))].filter(Boolean)
   const shown = fitting(texts)
   if (shown.length < texts.length || alarm.grouped > groupedMessages) shown.push(moreNote)
   return { body: shown.join('\n\n'), data }

@@ -22,6 +22,7 @@ import { isWaiting } from '../../../state/alarms/alarm-states.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { isDutyOperation, isSilenceOperation } from '../../../state/duty/admit.ts'
 import type { PendingEffect } from '../../../state/effects.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import type { Conversations } from '../../messaging/messages/conversations.ts'
 import { type AlarmContent, alarmTexts, storedContent } from './alarm-content.ts'
 
@@ -51,6 +52,10 @@ export class QueuedAlarms extends AlarmOverlay {
   readonly #files = new Map<string, FileView[]>()
   /** The positions of queued messages and edits, by sender number and client ID. */
   readonly #positions = new Map<string, number>()
+  /** The positions of each alarm's queued reports, oldest first. */
+  readonly #reports = new Map<string, number[]>()
+  /** The messages with a queued deletion, by channel number and position. */
+  readonly #deleted = new Set<string>()
   /** IDs of the alarms that the current operation has changed. */
   #changed = new Set<string>()
 
@@ -162,6 +167,7 @@ export class QueuedAlarms extends AlarmOverlay {
     const id = message && this.#rules.post(message)
     if (!message || !id) return
     this.#alarmOfMessage.set(message.id, id)
+    if (message.ack && this.#reports.get(id)?.push(position) === undefined) this.#reports.set(id, [position])
     this.#contents.set(`${channelNo} ${position}`, { clientId, body, data: data as MessageData })
   }
 
@@ -211,6 +217,13 @@ export class QueuedAlarms extends AlarmOverlay {
       this.#rules.acknowledge(alarm.id, { personNo, at, site: null }, { answer, isOutdated })
   }
 
+  /** The position of the newest report that is neither deleted nor queued for deletion. */
+  #newestReport(alarm: Alarm): number | undefined {
+    const remains = (position: number) => !this.#deleted.has(`${alarm.channelNo} ${position}`)
+    const stored = alarm.seq === 0 ? [] : this.#o.rows.remainingReports(alarm, this.#deleted.size + 1)
+    return this.#reports.get(alarm.id)?.findLast(remains) ?? stored.find(remains)
+  }
+
   #perform(entry: PendingEffect): void {
     const { name, channelNo, personNo, queued, target, at } = entry
     const alarm = queued
@@ -219,8 +232,12 @@ export class QueuedAlarms extends AlarmOverlay {
     if (alarm?.channelNo !== channelNo) return
     if (name === 'delete') {
       const hasOpened = queued ? alarmId(queued) === alarm.id : target === alarm.seq
+      this.#deleted.add(`${channelNo} ${queued ? this.positionOf(alarm, queued.id) : target}`)
+      const ends = coreSupports(this.#o.directory, 'linkedCopies')
+        ? this.#newestReport(alarm) === undefined
+        : hasOpened
       // A deleted alarm that was taken must not ring again.
-      if (hasOpened && !this.#rules.close(alarm.id, 'cancelled', at, personNo))
+      if (ends && !this.#rules.close(alarm.id, 'cancelled', at, personNo))
         this.#rules.markCleared?.(alarm.id, at, personNo)
     } else if (name === 'edit') this.#edit(entry, alarm)
     else this.#respond(entry, alarm)

@@ -59,6 +59,7 @@ import {
   noSuchMessage,
   type TargetRow,
   targetSql,
+  withRemainingTarget,
 } from '../../../state/operations/target.ts'
 import { type Budgets, bytesPerFrame } from '../budgets/budgets.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
@@ -268,9 +269,11 @@ export class Conversations {
     if (queued !== undefined || target === null) return
     if ((target < 1 || target > by.channel.head) && isDisconnected?.()) throw noSuchMessage(target)
     // A node may lag behind the client, and an edge node may lack old messages.
-    const row = rule.target === null ? undefined : this.target.get(messageKey(channelNo, target))
+    const admitted = withRemainingTarget(operation, this.alarms, directory)
+    const row =
+      rule.target === null ? undefined : this.target.get(messageKey(channelNo, admitted.target ?? 0))
     // The state machine knows only the account's role, so an offline session is checked here in full.
-    if (row !== undefined || (isOffline && rule.target !== null)) admitTarget(operation, row, by, directory)
+    if (row !== undefined || (isOffline && rule.target !== null)) admitTarget(admitted, row, by, directory)
     if (name === 'delete') admitAlarmDeletion(directory, this.alarms.ofMessage(channelNo, target), by.person)
     if (row === undefined || !isAlarmOperation(name)) return
     const alarm = this.alarms.ofMessage(channelNo, target)

@@ -230,3 +230,32 @@ test('a person who was marked as safe is told, and can still ask for help', asyn
   expect(await row()).toEqual(expect.not.objectContaining({ seenSafeBy: expect.anything() }))
   expect((await row())?.needsHelp).toBe(true)
 })
+
+test.each(['channel', 'person'])(
+  'a correction and a deletion ring the pager of a %s target who took the alarm',
+  async (kind) => {
+    const { node, anna: bernd, channel: leads, phone } = await setUp()
+    const [mara, sven] = [await node.newPerson(), await node.newPerson()]
+    const channel = await node.newChannel([mara, sven])
+    const target = kind === 'person' ? { people: [bernd.id] } : { channels: [leads] }
+    await node.owner.api.alarmPolicy.set.mutate({ channel, steps: [{ afterMs: 60_000, ...target }] })
+    const [live, atMara, atSven] = [await phone.stream(), node.sdk(mara), node.sdk(sven)]
+    const { seq } = await mara.api.messages.post.mutate({ channel, text: 'Give 50 mg', ack })
+    await atSven.perform({ t: 'escalateAlarm', channel, seq })
+    const copyOf = (text: string) => (event: NtfyEvent) =>
+      Boolean(event.message?.startsWith(`${text}\n\nUnacknowledged`) && event.priority === 5)
+    expect((await phone.press(await live.until(copyOf('Give 50 mg')))).status).toBe(200)
+
+    await atMara.perform({ t: 'edit', channel, seq, body: 'Give 5 mg' })
+    const correction = await live.until(({ message }) => Boolean(message?.endsWith('was corrected.')))
+    expect(correction.message).toMatch(/^Corrected: Give 5 mg\n/)
+    await live.until(copyOf('Give 5 mg'))
+    await atSven.perform({ t: 'acknowledge', channel, seq })
+    await live.until(({ title }) => Boolean(title?.startsWith(`Taken by ${sven.displayName ?? sven.name}`)))
+    expect(visibleAfter(live.events).map(({ message }) => message)).toContain(correction.message)
+
+    await atMara.perform({ t: 'delete', channel, seq })
+    const deletion = await live.until(({ message }) => Boolean(message?.endsWith('was deleted.')))
+    expect(live.rings).toEqual(expect.arrayContaining([correction, deletion]))
+  },
+)
