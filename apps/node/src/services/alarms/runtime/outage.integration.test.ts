@@ -199,6 +199,33 @@ test('escalations end with a deletion or correction at the site, even if the cor
   }
 })
 
+test('a grouped alarm and its queued escalation outlast the deletion of its first message at the site', async () => {
+  const core = shared.node
+  const { anna, chief, channel, targets } = await escalatingChannel(core)
+  await core.owner.api.alarmPolicy.set.mutate({ channel, steps: [{ channels: targets.slice(0, 1) }] })
+  const edge = await shared.edge()
+  const [atAnna, atChief] = [await edge.node.connect(anna), await edge.node.connect(chief)]
+  const fields = { channel, ack: { withinMs: 3_600_000, from: 'any' }, alarmKey: 'gas' } as const
+  const { seq } = await anna.api.messages.post.mutate({ ...fields, text: 'Sensor test' })
+  await settled(core, edge.node)
+  await cutLink(edge)
+  atAnna.send({ t: 'send', ...fields, id: nextId(), body: 'Evacuate' })
+  perform(atAnna, 'escalateAlarm', await nextAlarm(atAnna, ({ text }) => text === 'Evacuate'))
+  const copy = await nextAlarm(atChief, ({ text }) => text.startsWith('Evacuate'))
+  const id = nextId()
+  atAnna.send({ t: 'delete', channel, id, seq })
+  await atAnna.next('pending', (frame) => JSON.stringify(frame).includes(id))
+  expect(await openAt(edge, chief)).toMatchObject([{ id: copy.id }])
+
+  edge.line.repair()
+  await settled(core, edge.node)
+  const { alarms } = await chief.api.alarms.list.query()
+  expect(alarms).toMatchObject([{ id: copy.id, text: expect.stringMatching(/^Evacuate\n/) }])
+  expect(alarms[0].text).not.toContain('Sensor test')
+  perform(atChief, 'acknowledge', alarms[0])
+  await nextAlarm(atAnna, ({ text, state }) => text === 'Evacuate' && state === 'taken')
+})
+
 test('an alarm rings again at the site if the author of its queued acknowledgement has lost access', async () => {
   const core = shared.node
   const [suspended, removed, other] = [await core.newPerson(), await core.newPerson(), await core.newPerson()]
