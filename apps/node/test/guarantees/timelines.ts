@@ -133,8 +133,10 @@ class Comparison {
         new Set(ownRings.map(({ alarm }) => alarm)).size === 1 &&
         own.every((each) => isPager(each) && each.kind !== 'escalation')
       const times = ownRings.reduce((sum, ring) => sum + ring.times, 0)
-      if (isCountable && times !== rung.length && !wasCut(from, Infinity) && !this.#crashed(from, until))
-        differ(`it rang ${rung.length} times, but its timeline states ${times}`)
+      // A timeline counts the rings of 1 millisecond once, which only a simulated clock produces.
+      const count = new Set(rung.map(({ at }) => at)).size
+      if (isCountable && times !== count && !wasCut(from, Infinity) && !this.#crashed(from, until))
+        differ(`it rang ${count} times, but its timeline states ${times}`)
     }
   }
 
