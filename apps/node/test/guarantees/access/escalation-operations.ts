@@ -135,6 +135,7 @@ export const escalationOperations = {
     await cancelAlarms(f, Infinity)
     await channels.addMembers.mutate({ id, members: [name] })
     addByName(f.model, channel, name, name)
+    f.onWritten()
     const entries = await entriesAddedBy(f, channel.name, () =>
       channels.setMemberRole.mutate({ id, person: f.id(name), role: 'manager' }),
     )

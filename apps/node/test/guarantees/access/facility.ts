@@ -78,7 +78,7 @@ export class Facility {
   syslogPort = 0
   /** The owner's connection at the edge node. */
   siteClient!: RawClient
-  /** An operation calls this before it ends a text that it has written, which streams may have shown. */
+  /** An operation calls this before it ends a text or an access of its own making, which streams may have used. */
   onWritten = (): void => {}
   #markers = 0
   #barriers = 0
