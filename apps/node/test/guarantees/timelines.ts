@@ -75,6 +75,9 @@ export interface Tolerances {
 const within = (at: number, from: number, until: number): boolean => from <= at && at <= until
 const isPager = ({ device }: { device: string }): boolean => device.includes('pager')
 
+/** The title of the urgent message that tells a target of a correction or cancellation. It is no alarm, so it has no timeline. */
+const updateTitle = /^(Tap to read all: )?Holdfast alarms\b/
+
 type Recorded = Entry<'recorded'>
 type Display = Entry<'shown'>
 
@@ -178,7 +181,7 @@ export function compareTimelines(
   const deviceOf = (person: string, pager: boolean) => `${person}'s ${pager ? 'pager' : 'browser'}`
   const byDevice = <T extends { person: string; device: string }>(all: T[]) =>
     Map.groupBy(all, (each) => deviceOf(each.person, isPager(each)))
-  const displays = byDevice(ledger.all('shown'))
+  const displays = byDevice(ledger.all('shown').filter(({ text }) => !updateTitle.test(text)))
   const rings = Map.groupBy(ledger.all('recorded'), (each) => deviceOf(each.person, each.isPager))
   const comparison = new Comparison(ledger, tolerances)
   for (const [device, changes] of byDevice(ledger.all('device')))
