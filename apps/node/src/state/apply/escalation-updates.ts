@@ -1,6 +1,6 @@
 /**
  * Tells the targets of an escalation that its alarm was corrected, cancelled or deleted. A person who has acknowledged a copy acts on
- * its text, and no alarm waits for them any more. An urgent message rings them, and stays whoever acknowledges the alarm next.
+ * its text, and no alarm waits for them any more. An urgent message rings them, and stays even if someone else acknowledges the alarm.
  */
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import type { MessageData } from '@holdfast/api/contract/message-data'

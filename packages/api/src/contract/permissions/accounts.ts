@@ -45,7 +45,7 @@ export const rankRefusal = (user: User, { name, role }: Pick<Account, 'name' | '
 export const grantRefusal = (user: User, role: Role): Refusal | null =>
   mayGrant(user.role, role) ? null : forbidden(msg`You may not grant the role ${role}.`)
 
-/** A service keeps the password that it is given, so whoever gives it could speak for the service. */
+/** A service keeps the password that it is given, so the person who sets it could sign in as the service. */
 export const servicePasswordRefusal = (user: User, name: string): Refusal | null =>
   maySpeakForServices(user.role)
     ? null
