@@ -2,24 +2,17 @@
 
 import type { IdentityProvider } from '@holdfast/api/contract/identities'
 import type { PersonView } from '@holdfast/api/contract/people'
-import { accountRefusal, linkableRefusal, rankRefusal } from '@holdfast/api/contract/permissions/accounts'
+import {
+  type AccountAction,
+  accountRefusal,
+  linkableRefusal,
+  rankRefusal,
+} from '@holdfast/api/contract/permissions/accounts'
 import type { Refusal } from '@holdfast/api/contract/permissions/refusal'
 import { type Action, allowed, mayGrant, type Role, roles } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
 
-export type PersonAction =
-  | 'update'
-  | 'setRole'
-  | 'setPassword'
-  | 'invite'
-  | 'link'
-  | 'unlink'
-  | 'resetFactors'
-  | 'endSessions'
-  | 'unlock'
-  | 'suspend'
-  | 'resume'
-  | 'erase'
+export type PersonAction = AccountAction | 'invite' | 'link' | 'unlink'
 
 interface Actor {
   personId: string

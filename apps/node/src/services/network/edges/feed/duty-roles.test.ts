@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { idOf, TestMachine } from '../../../../state/machine-fixture.ts'
 import { readSetting } from '../../../../state/settings/settings.ts'
-import { edgeId, TestEdge } from './replicator-fixture.ts'
+import { inviteEdge, TestEdge } from './replicator-fixture.ts'
 
 const [role, anna, ben] = [idOf('dr', 1), idOf('p', 2), idOf('p', 3)]
 
@@ -9,14 +9,7 @@ test('an edge node of 0.4.0 gets no plan that a cover changes, and gets both aft
   using core = new TestMachine().setUp().populate()
   const shifts = [{ days: ['mon'], from: '06:00', to: '18:00', people: [anna] }]
   const created = { id: role, name: 'Duty', handle: 'duty', channel: idOf('c', 1), timeZone: 'UTC' }
-  core.control('edge.invite', {
-    id: edgeId,
-    name: 'far',
-    hash: 'far',
-    lifeMs: 9e9,
-    channels: null,
-    days: null,
-  })
+  inviteEdge(core)
   core.control('duty.create', { ...created, ringFirst: true })
   core.control('duty.update', { role, changes: { shifts } })
   using edge = new TestEdge(core)

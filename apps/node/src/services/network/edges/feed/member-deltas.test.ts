@@ -7,7 +7,7 @@ import { idOf, storedDirectory, type TestMachine } from '../../../../state/machi
 import { machinePool } from '../../../../state/machine-pool-fixture.ts'
 import { maxJournalChanges } from '../../../../state/member-journal.ts'
 import { membershipCommand } from '../../../../state/membership-fixture.ts'
-import { edgeId, TestEdge } from './replicator-fixture.ts'
+import { edgeId, inviteEdge, TestEdge } from './replicator-fixture.ts'
 
 const populated = machinePool()
 const empty = machinePool(() => {})
@@ -17,14 +17,7 @@ const [channel, anna] = [idOf('c', 1), idOf('p', 2)]
 function facility(): TestMachine {
   const core = populated()
   core.control('channel.setDefault', { id: idOf('c', 3), isDefault: true, addEveryone: false })
-  core.control('edge.invite', {
-    id: edgeId,
-    name: 'far',
-    hash: 'far',
-    lifeMs: 9e9,
-    channels: null,
-    days: null,
-  })
+  inviteEdge(core)
   return core
 }
 

@@ -1,19 +1,12 @@
 import { expect, test } from 'vitest'
 import { systemActor } from '../../../../state/commands.ts'
 import { idOf, TestMachine } from '../../../../state/machine-fixture.ts'
-import { edgeId, TestEdge } from './replicator-fixture.ts'
+import { edgeId, inviteEdge, TestEdge } from './replicator-fixture.ts'
 
 /** Anna (2) has signed in at the edge node, Ben (3) has not. Both have a favourite. */
 function facility(): TestMachine {
   const core = new TestMachine().setUp().populate()
-  core.control('edge.invite', {
-    id: edgeId,
-    name: 'far',
-    hash: 'far',
-    lifeMs: 9e9,
-    channels: null,
-    days: null,
-  })
+  inviteEdge(core)
   const fields = { target: null, body: '', priority: 0, data: { favourite: true } }
   core.apply([2, 3].map((personNo) => [6, 1, personNo, 'op', 'prefer', fields]))
   core.control('edge.shown', { edge: edgeId, session: idOf('s', 1) }, systemActor)

@@ -8,6 +8,18 @@ import { Replicator } from './replicator.ts'
 
 export const edgeId = idOf('e', 1)
 
+/** Invites an edge node that replicates all channels with their whole history. */
+export function inviteEdge(core: TestMachine): void {
+  core.control('edge.invite', {
+    id: edgeId,
+    name: 'far',
+    hash: 'far',
+    lifeMs: 9e9,
+    channels: null,
+    days: null,
+  })
+}
+
 /** An edge whose line can be cut between any two frames. */
 export class TestEdge implements Disposable {
   readonly machine: TestMachine

@@ -1,19 +1,12 @@
 import { expect, test } from 'vitest'
 import { idOf, TestMachine } from '../../../../state/machine-fixture.ts'
-import { edgeId, TestEdge } from './replicator-fixture.ts'
+import { inviteEdge, TestEdge } from './replicator-fixture.ts'
 
 const anna = idOf('p', 2)
 
 function facility() {
   const core = new TestMachine().setUp().populate()
-  core.control('edge.invite', {
-    id: edgeId,
-    name: 'far',
-    hash: 'far',
-    lifeMs: 9e9,
-    channels: null,
-    days: null,
-  })
+  inviteEdge(core)
   return core
 }
 

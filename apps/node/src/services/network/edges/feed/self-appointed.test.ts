@@ -1,19 +1,12 @@
 import { expect, test } from 'vitest'
 import { idOf, TestMachine } from '../../../../state/machine-fixture.ts'
-import { edgeId, TestEdge } from './replicator-fixture.ts'
+import { inviteEdge, TestEdge } from './replicator-fixture.ts'
 
 test('an edge node knows whether a manager is self-appointed', () => {
   using core = new TestMachine().setUp().populate()
   const cara = { id: idOf('p', 4), name: 'cara', remote: '' }
   const appointment = { id: idOf('c', 1), person: cara.id, role: 'manager' }
-  core.control('edge.invite', {
-    id: edgeId,
-    name: 'far',
-    hash: 'far',
-    lifeMs: 9e9,
-    channels: null,
-    days: null,
-  })
+  inviteEdge(core)
   core.control('channel.setMemberRole', appointment, cara)
   using edge = new TestEdge(core)
   const { directory } = edge.machine.machine

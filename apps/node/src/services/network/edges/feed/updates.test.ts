@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest'
 import { systemActor } from '../../../../state/commands.ts'
 import { idOf, TestMachine } from '../../../../state/machine-fixture.ts'
 import { placeSchema } from '../link/link-handshake.ts'
-import { edgeId, TestEdge } from './replicator-fixture.ts'
+import { edgeId, inviteEdge, TestEdge } from './replicator-fixture.ts'
 
 const valuesOf030 = [idOf('p', 2), 'm1', idOf('c', 1), '**Pump 3**', 0, 1, 'far', null]
 const values = [...valuesOf030, 'markdown', '{"t":"send"}']
@@ -11,14 +11,7 @@ const values = [...valuesOf030, 'markdown', '{"t":"send"}']
 function facility(): TestMachine {
   const core = new TestMachine().setUp().populate()
   core.machine.startRun('run')
-  core.control('edge.invite', {
-    id: edgeId,
-    name: 'far',
-    hash: 'far',
-    lifeMs: 9e9,
-    channels: null,
-    days: null,
-  })
+  inviteEdge(core)
   core.control('edge.shown', { edge: edgeId, session: idOf('s', 1) }, systemActor)
   core.db.prepare(`INSERT INTO set_aside VALUES (${values.map(() => '?')})`).run(values)
   return core

@@ -16,7 +16,7 @@ import { machinePool } from '../../../../state/machine-pool-fixture.ts'
 import type { SessionGuard } from '../../../identity/auth/session-guard.ts'
 import { Conversations, type ConversationsOptions } from '../../../messaging/messages/conversations.ts'
 import { Feed } from '../feed/feed.ts'
-import { edgeId, TestEdge } from '../feed/replicator-fixture.ts'
+import { edgeId, inviteEdge, TestEdge } from '../feed/replicator-fixture.ts'
 import { ForwardedWrites } from './forwarded-writes.ts'
 
 const populated = machinePool()
@@ -28,14 +28,7 @@ const target = 3
 
 async function startSite() {
   const core = populated()
-  core.control('edge.invite', {
-    id: edgeId,
-    name: 'far',
-    hash: 'far',
-    lifeMs: 9e9,
-    channels: null,
-    days: null,
-  })
+  inviteEdge(core)
   core.apply([[0, 1, anna, 'target', 'original', 0, null]])
   const edge = new TestEdge(core, empty())
   edge.follow(1000)
