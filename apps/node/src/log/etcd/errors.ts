@@ -15,6 +15,12 @@ const unhealthyText = 'etcdserver: unhealthy cluster'
 /** The same, ErrGRPCCompacted. */
 const compactedText = 'etcdserver: mvcc: required revision has been compacted'
 
+/**
+ * gRPC sends a call's deadline to etcd, so either side may notice first that it has passed. etcd starts all of its own
+ * timeout errors with this text, but has no status code for some, such as ErrTimeoutLeaderTransfer.
+ */
+const timedOutPrefix = 'etcdserver: request timed out'
+
 /** An error of etcd or of the way to it. */
 export class EtcdError extends Error {
   /** gRPC status code. */
@@ -52,6 +58,7 @@ export class EtcdError extends Error {
 
   /** Whether etcd could not be reached or did not answer in time, so that nobody knows whether it was done. */
   get unanswered(): boolean {
+    if (this.message.startsWith(timedOutPrefix)) return true
     return this.code === grpcStatus.unavailable || this.code === grpcStatus.deadlineExceeded
   }
 }

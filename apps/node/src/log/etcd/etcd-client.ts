@@ -12,7 +12,7 @@ import { etcdSchema } from './etcd-schema.ts'
 
 /** Deadlines, ms. */
 const callMs = 5000
-/** Raft abandons a transfer that takes longer than an election timeout, and etcd then never answers. Nor does it if a third member wins. */
+/** Raft abandons a transfer that takes longer than an election timeout, and the call then times out. So it does if a third member wins. */
 const handOver = { attempts: 3, attemptMs: 2_500 }
 /** A watch's stream, and every call, notices within their sum that etcd does not answer any more. */
 const keepaliveMs = 5000
