@@ -76,6 +76,16 @@ describe('the documentation', () => {
     expect(found).toEqual([])
   })
 
+  it('keeps commands, flags and cluster jargon out of the pages for members', () => {
+    const forOperators = /^ *```\w+$|\bholdfast [a-z]+|(?<![\w-])--[a-z][a-z-]+|\b(?:[Qq]uorum|API|SDK)\b/gm
+    const pages = all.filter(({ path }) => path.startsWith('docs/using/'))
+    expect(pages.length).toBeGreaterThan(10)
+    const found = pages.flatMap(({ path, text }) =>
+      (text.match(forOperators) ?? []).map((words) => `${path}: ${words}`),
+    )
+    expect(found).toEqual([])
+  })
+
   it('has the current table of limits', () => {
     const page = readFileSync(limitsDocPath, 'utf8')
     expect(withLimitsTable(page.replace('| File size |', '| Outdated |'))).toBe(page)

@@ -83,7 +83,7 @@ export const checks: Check[] = [
   },
   {
     title: "Node.js's time zone data, compared with Debian's",
-    remedy: 'Only a newer Node.js updates it. List the zones that differ in docs/using/duty.md.',
+    remedy: 'Only a newer Node.js updates it. List the zones that differ in docs/reference/alarm-details.md.',
     async pins() {
       const inUse = execFileSync(pinnedNode, ['-p', 'process.versions.tz'], { encoding: 'utf8' }).trim()
       return [plainPin('tzdata', inUse, (await debian()).tzdata.split('-', 1))]

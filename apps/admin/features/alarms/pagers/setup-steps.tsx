@@ -31,7 +31,7 @@ export function SetupSteps({ pager }: { pager: AddedPager }) {
         <p>
           <Trans>
             Open it and allow notifications. Without internet access,{' '}
-            <a href={paths.manual('using/phone#get-the-app')} target="_blank" rel="noreferrer">
+            <a href={paths.manual('operating/pagers#get-the-app')} target="_blank" rel="noreferrer">
               ask an administrator for the APK file
             </a>
             .
