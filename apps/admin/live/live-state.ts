@@ -159,7 +159,8 @@ export function onLink(
   return link === 'waiting' ? { ...next, waiting: new Map(), home: null } : next
 }
 
-export function onChannel(state: LiveState, frame: ChannelFrame): LiveState {
+/** @param now puts a channel that the user has just joined at the top of the list */
+export function onChannel(state: LiveState, frame: ChannelFrame, now = 0): LiveState {
   const { id } = frame.channel
   if (frame.change === 'removed')
     return {
@@ -167,7 +168,10 @@ export function onChannel(state: LiveState, frame: ChannelFrame): LiveState {
       channels: withoutKey(state.channels, id),
       conversations: withoutKey(state.conversations, id),
     }
-  const channel = frame.change === 'added' ? frame.channel : newest(state.channels.get(id), frame.channel)
+  const channel =
+    frame.change === 'added'
+      ? { ...frame.channel, ...(now > 0 && { activeAt: now }) }
+      : newest(state.channels.get(id), frame.channel)
   return { ...state, channels: withKey(state.channels, id, channel) }
 }
 

@@ -13,7 +13,9 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { replaceEqualDeep } from '@tanstack/react-query'
+import { nodeNow } from '../lib/clock.ts'
 import { noteReadOnly } from '../lib/connection/read-only.ts'
+import { browserItems } from '../lib/storage/items.ts'
 import { messageOf } from '../lib/text/error-text.ts'
 import { renderNodeText } from '../lib/text/node-text.ts'
 import {
@@ -26,6 +28,7 @@ import {
   showPage,
 } from './channels/conversation.ts'
 import { preferencesOf } from './channels/preferences.ts'
+import { ReadAll } from './channels/read-all.ts'
 import { ReadMarks } from './channels/read-marks.ts'
 import {
   dropConversation,
@@ -80,11 +83,12 @@ interface ChangeTold {
 
 export class Messaging {
   readonly uploads: Uploads
+  readonly unsent: Unsent
   readonly reading: ReadMarks
+  readonly readAll: ReadAll
   /** The browser's stored copy of a conversation, which is shown until the node responds. */
   storedConversation: ((channel: string) => Conversation | undefined) | null = null
   readonly #client: Client
-  readonly #unsent: Unsent
   readonly #isCluster: () => boolean
   readonly #listeners = new Set<() => void>()
   readonly #nextId = createMessageIds()
@@ -104,12 +108,11 @@ export class Messaging {
     this.#isCluster = isCluster
     this.uploads = uploads
     this.#client = client
-    this.reading = new ReadMarks(
-      client,
-      () => this.#state,
-      (change) => this.#update(change),
-    )
-    this.#unsent = unsent
+    const state = () => this.#state
+    const update = (change: (state: LiveState) => LiveState) => this.#update(change)
+    this.reading = new ReadMarks(client, state, update)
+    this.readAll = new ReadAll({ client, reading: this.reading, state, update, storage: browserItems })
+    this.unsent = unsent
     this.#state = initialState(Date.now(), unsent.sends)
   }
 
@@ -135,7 +138,7 @@ export class Messaging {
       () => clearInterval(ticker),
       client.on('entry', (entry) => this.#update((state) => onEntry(state, entry))),
       client.on('marks', (frame) => this.#update((state) => onMarks(state, frame))),
-      client.on('channel', (frame) => this.#update((state) => onChannel(state, frame))),
+      client.on('channel', (frame) => this.#update((state) => onChannel(state, frame, nodeNow()))),
       client.on('groups', () => this.#update((state) => ({ ...state, me: client.person }))),
       client.on('typing', (frame) => this.#update((state) => onTyping(state, frame, Date.now()))),
       client.on('preferences', ({ quietHours = null }) =>
@@ -143,7 +146,7 @@ export class Messaging {
       ),
       client.on('gap', ({ channel }) => this.#update((state) => dropConversation(state, channel))),
       client.on('branch', ({ undone }) => {
-        if (undone.length > 0) this.reading.reset()
+        if (undone.length > 0) for (const reads of [this.reading, this.readAll]) reads.reset()
         this.#update((state) => onBranch(state, undone))
       }),
       client.on('pending', (entry) => this.#update((state) => onPending(state, entry))),
@@ -162,6 +165,7 @@ export class Messaging {
         if (state === 'syncing') queueMicrotask(() => isConnected(client.state) && this.#takeChannels())
         else if (isLive(state)) this.#takeChannels()
         this.#update((now) => onLink(now, { state: linkOf(state), reason, now: Date.now() }))
+        if (isLive(state)) void this.readAll.resume()
       }),
     ]
     client.start()
@@ -378,11 +382,11 @@ export class Messaging {
   }
 
   draft(channel: string): SavedDraft {
-    return this.#unsent.draft(channel)
+    return this.unsent.draft(channel)
   }
 
   keepDraft(channel: string, draft: SavedDraft): void {
-    this.#unsent.setDraft(channel, draft)
+    this.unsent.setDraft(channel, draft)
   }
 
   async #change(
@@ -470,7 +474,7 @@ export class Messaging {
     const before = this.#state.sends
     this.#state = next
     if (next.sends !== before) {
-      this.#unsent.setSends(next.sends)
+      this.unsent.setSends(next.sends)
       const left = new Set(idsWithFiles(next.sends))
       for (const id of idsWithFiles(before)) if (!left.has(id)) this.uploads.drop(id)
     }

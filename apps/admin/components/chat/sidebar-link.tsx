@@ -13,7 +13,7 @@ interface SidebarLinkProps {
   onClick: () => void
 }
 
-/** A shortcut above the channel list. */
+/** A link in the sidebar. */
 export function SidebarLink({
   icon,
   children,

@@ -1,10 +1,15 @@
 /** The user's own read receipts and unread threads. */
 import type { Client } from '@holdfast/api/client'
+import type { Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { type LiveState, onOwnRead } from '../live-state.ts'
 import { readThrough } from './conversation.ts'
 
 type Update = (change: (state: LiveState) => LiveState) => void
+
+/** Of an urgent entry: whether it alerts until it is read. An alarm waits for an answer instead, and the others alert nobody. */
+export const waitsForReading = ({ data }: Pick<Entry, 'data'>): boolean =>
+  !data?.ack && !data?.repeats && !data?.silenced
 
 export class ReadMarks {
   readonly #client: Client
@@ -65,7 +70,9 @@ export class ReadMarks {
         after: read,
         limit: limits.pageEntries,
       })
-      const unseen = entries.find((entry) => !entry.data?.ack && !this.#shown.get(channel)?.has(entry.seq))
+      const unseen = entries.find(
+        (entry) => waitsForReading(entry) && !this.#shown.get(channel)?.has(entry.seq),
+      )
       if (unseen) this.#blocked.set(channel, { urgent: unseen.seq, upTo: seq })
       const checked = unseen ? unseen.seq - 1 : more ? (entries.at(-1)?.seq ?? read) : seq
       this.#markRead(channel, Math.min(seq, checked))

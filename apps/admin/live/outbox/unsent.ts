@@ -25,6 +25,7 @@ export class Unsent {
   readonly #storage: Items
   readonly #kept: Kept
   readonly #outbox: Outbox | undefined
+  readonly #listeners = new Set<() => void>()
 
   constructor(person: string, storage: Items, outbox?: Outbox) {
     this.#outbox = outbox
@@ -38,6 +39,12 @@ export class Unsent {
     this.setSends(merge(this.sends, outbox.initial.sends))
   }
 
+  /** Reports each change of a draft. */
+  readonly subscribe = (listener: () => void): (() => void) => {
+    this.#listeners.add(listener)
+    return () => this.#listeners.delete(listener)
+  }
+
   draft(key: string): SavedDraft {
     return {
       text: this.#kept.drafts[key] ?? '',
@@ -46,10 +53,16 @@ export class Unsent {
     }
   }
 
+  /** The keys of the drafts that have text. */
+  get draftKeys(): string[] {
+    return Object.entries(this.#kept.drafts).flatMap(([key, text]) => (text.trim() === '' ? [] : key))
+  }
+
   setDraft(key: string, draft: SavedDraft): void {
     this.#keep(key, draft)
     this.#outbox?.setDraft(key, draft)
     this.#write()
+    for (const listener of this.#listeners) listener()
   }
 
   #keep(key: string, { text, urgency, alsoToChannel }: SavedDraft): void {

@@ -60,6 +60,15 @@ export function Disc({ author, url, small = false, large = false }: DiscProps & 
   )
 }
 
+/** The first letters of a channel's name, in a colour that stays the same for the channel. */
+export const ChannelDisc = ({ id, name }: { id: string; name: string }) => (
+  <span
+    aria-hidden="true"
+    className={`${css.disc} ${css[`hue${hue(id)}`]}`}
+    data-initials={initials(name.replace(/[-_.]+/g, ' '))}
+  />
+)
+
 /** A person's profile picture, or their initials. */
 export function AuthorDisc(props: DiscProps) {
   const digest = useProfile(props.author.id)?.picture

@@ -70,6 +70,11 @@ export class Uploads {
     return this.#places.get(place) ?? noUploads
   }
 
+  /** The places that have files. */
+  get places(): string[] {
+    return [...this.#places.keys()]
+  }
+
   add(place: string, files: readonly File[]): void {
     const added = files.map((content): FileUpload => {
       const name = plainFileName(content.name)

@@ -1,11 +1,12 @@
 'use client'
 import { t } from '@lingui/core/macro'
-import { type KeyboardEvent, useState } from 'react'
+import { type KeyboardEvent, useEffect, useRef } from 'react'
+import { useHeld } from '../../components/hooks/use-held.ts'
 import { channelTitle } from '../../live/channels/channel-looks.tsx'
 import { useChannelFlags } from '../../live/channels/use-preferences.ts'
 import { useLive } from '../../live/use-messaging.tsx'
 import { ChannelRow } from './channel-row.tsx'
-import { type OpenRow, type SectionName, sections } from './sections.ts'
+import { activeAt, byRecency, inHeldOrder, type SectionName, sectionNames, sectionOf } from './sections.ts'
 import css from './sidebar.module.css'
 
 interface ChannelListProps {
@@ -14,10 +15,8 @@ interface ChannelListProps {
 }
 
 const titles: Record<SectionName, string> = {
-  unread: t`Unread`,
   favourites: t`Favourites`,
-  channels: t`Channels`,
-  direct: t`Direct messages`,
+  recent: t`Conversations`,
   archived: t`Archived`,
 }
 
@@ -31,43 +30,56 @@ function onKeyDown(event: KeyboardEvent<HTMLElement>) {
   next.focus()
 }
 
-/** The user's channels in sections. The arrow keys move up and down, and Enter opens. */
+/** The user's conversations, newest first. The arrow keys move up and down, and Enter opens. */
 export function ChannelList({ selectedId, onOpen }: ChannelListProps) {
   const channels = useLive((state) => state.channels)
+  const waiting = useLive((state) => state.waiting)
   const flagsOf = useChannelFlags()
-  const flagged = [...channels.values()].map((channel) => ({ channel, ...flagsOf(channel.id) }))
-  const rows = flagged.map(({ channel, isFavourite, isMuted, isMarkedUnread, unreadThreads }) => ({
-    channel,
-    id: channel.id,
-    title: channelTitle(channel),
-    isDirect: channel.kind === 'direct',
-    isArchived: channel.archived,
-    isUnread: isMarkedUnread || (channel.unread + unreadThreads > 0 && !isMuted),
-    isFavourite,
-    lastAt: channel.last?.at ?? 0,
-  }))
-  const [open, setOpen] = useState<OpenRow | null>(null)
-  const selected = rows.find(({ id }) => id === selectedId)
-  if (selected?.id !== open?.id) setOpen(selected ? { id: selected.id, wasUnread: selected.isUnread } : null)
+  const sorted = [...channels.values()]
+    .map((channel) => {
+      const { isFavourite, isMuted, isMarkedUnread, unreadThreads } = flagsOf(channel.id)
+      return {
+        channel,
+        id: channel.id,
+        title: channelTitle(channel),
+        section: sectionOf(channel, isFavourite),
+        isMuted,
+        isUnread: isMarkedUnread || (channel.unread + unreadThreads > 0 && !isMuted),
+        activeAt: activeAt(channel, waiting.get(channel.id)),
+      }
+    })
+    .sort(byRecency)
+  const list = useRef<HTMLDivElement>(null)
+  const rows = inHeldOrder(sorted, useHeld(list, sorted))
+  // The switcher or a link can open a conversation that is far down the list.
+  useEffect(() => {
+    if (selectedId !== null)
+      list.current?.querySelector('[aria-current="true"]')?.scrollIntoView({ block: 'nearest' })
+  }, [selectedId])
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: arrow keys move between the buttons inside
-    <div onKeyDown={onKeyDown}>
-      {sections(rows, open).map(({ name, rows }) => (
-        <section key={name} aria-label={titles[name]}>
-          <h2 className={css.sectionTitle}>{titles[name]}</h2>
-          <ul>
-            {rows.map(({ id, channel, isUnread }) => (
-              <ChannelRow
-                key={id}
-                channel={channel}
-                isUnread={isUnread}
-                isOpen={id === selectedId}
-                onOpen={onOpen}
-              />
-            ))}
-          </ul>
-        </section>
-      ))}
+    <div ref={list} onKeyDown={onKeyDown}>
+      {sectionNames.map((name) => {
+        const own = rows.filter(({ section }) => section === name)
+        if (own.length === 0) return null
+        return (
+          <section key={name} aria-label={titles[name]}>
+            <h2 className={name === 'recent' ? 'pf-v6-screen-reader' : css.sectionTitle}>{titles[name]}</h2>
+            <ul>
+              {own.map(({ id, channel, isUnread, isMuted }) => (
+                <ChannelRow
+                  key={id}
+                  channel={channel}
+                  isUnread={isUnread}
+                  isMuted={isMuted}
+                  isOpen={id === selectedId}
+                  onOpen={onOpen}
+                />
+              ))}
+            </ul>
+          </section>
+        )
+      })}
     </div>
   )
 }

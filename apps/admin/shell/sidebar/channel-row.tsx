@@ -5,6 +5,7 @@ import { plural, t } from '@lingui/core/macro'
 import { memo, useId } from 'react'
 import { StatusMark } from '../../features/identity/profile/status-mark.tsx'
 import { MentionBadge } from '../../features/messaging/mentions/mention-counts.tsx'
+import { DraftMark } from '../../features/messaging/messages/draft-mark.tsx'
 import { UnsentMark } from '../../features/messaging/messages/unsent-mark.tsx'
 import { PreferenceBadges } from '../../features/messaging/preferences/preference-badges.tsx'
 import { usePlainText } from '../../features/messaging/rich-text/use-tree.ts'
@@ -14,7 +15,7 @@ import { useUrgentCount } from '../../features/messaging/urgent/use-urgent.ts'
 import { nodeNow } from '../../lib/clock.ts'
 import { ChannelMark, channelTitle } from '../../live/channels/channel-looks.tsx'
 import { unreadText } from '../../live/live-state.ts'
-import { AuthorDisc } from '../../live/people/author.tsx'
+import { AuthorDisc, ChannelDisc } from '../../live/people/author.tsx'
 import { usePerson } from '../../live/people/people.ts'
 import { useAuthorOf } from '../../live/people/use-authors.tsx'
 import { usePresence } from '../../live/presence/use-presence.ts'
@@ -26,15 +27,23 @@ import { rowTime } from './row-time.ts'
 interface ChannelRowProps {
   channel: ChannelState
   isUnread: boolean
+  isMuted: boolean
   isOpen: boolean
   onOpen: (id: string) => void
 }
 
-export const ChannelRow = memo(function ChannelRow({ channel, isUnread, isOpen, onOpen }: ChannelRowProps) {
+export const ChannelRow = memo(function ChannelRow({
+  channel,
+  isUnread,
+  isMuted,
+  isOpen,
+  onOpen,
+}: ChannelRowProps) {
   const { id, last } = channel
   const peer = channel.peers ? undefined : channel.peer
   const presence = usePresence(peer?.id)
   const hasUrgent = useUrgentCount((other) => other === id) > 0
+  const isDirect = channel.kind === 'direct'
   const previewId = useId()
   const unread = unreadText(channel.unread)
   const title = channelTitle(channel)
@@ -43,14 +52,17 @@ export const ChannelRow = memo(function ChannelRow({ channel, isUnread, isOpen, 
       <PreferenceBadges channel={channel} />
       {hasUrgent && <UrgentMark>{t`Urgent`}</UrgentMark>}
       <UnsentMark channel={id} />
+      <DraftMark place={id} />
       <MentionBadge channel={channel} className={css.count} />
       <UnreadThreadsBadge channel={id} className={css.count} />
       {unread !== null && (
-        <span className={css.count}>
+        <span className={css.count} data-tone={isDirect && !isMuted ? 'direct' : undefined}>
           {unread}
           <span className="pf-v6-screen-reader">
             {' '}
-            {plural(channel.unread, { one: 'unread message', other: 'unread messages' })}
+            {isDirect
+              ? plural(channel.unread, { one: 'unread direct message', other: 'unread direct messages' })
+              : plural(channel.unread, { one: 'unread message', other: 'unread messages' })}
           </span>
         </span>
       )}
@@ -64,12 +76,13 @@ export const ChannelRow = memo(function ChannelRow({ channel, isUnread, isOpen, 
         aria-current={isOpen}
         aria-describedby={last && previewId}
         data-unread={isUnread}
+        data-muted={isMuted}
         data-channel={id}
         onClick={() => onOpen(id)}
       >
-        <span className={css.mark} data-person={peer !== undefined}>
-          {peer && <AuthorDisc author={peer} />}
-          <ChannelMark channel={channel} presence={presence} />
+        <span className={css.mark}>
+          {peer ? <AuthorDisc author={peer} /> : <ChannelDisc id={id} name={title} />}
+          {channel.kind !== 'open' && <ChannelMark channel={channel} presence={presence} />}
         </span>
         <span className={css.line}>
           <span className={css.name} title={title}>

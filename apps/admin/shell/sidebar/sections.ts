@@ -1,42 +1,42 @@
-/** Sorts the user's channels into the sidebar's sections. */
+/** The order of the conversation list. */
+import type { ChannelState } from '@holdfast/api/contract/frames'
+import type { WaitingMessage } from '../../live/live-state.ts'
 
-export const sectionNames = ['unread', 'favourites', 'channels', 'direct', 'archived'] as const
+export const sectionNames = ['favourites', 'recent', 'archived'] as const
 export type SectionName = (typeof sectionNames)[number]
 
 export interface Row {
   id: string
   title: string
-  isDirect: boolean
-  isArchived: boolean
-  isUnread: boolean
-  isFavourite: boolean
-  /** Time of the last message; 0 if there is none. */
-  lastAt: number
+  section: SectionName
+  isMuted: boolean
+  activeAt: number
 }
 
-/** The open channel, and whether it was unread when it was opened. Reading it does not move it. */
-export interface OpenRow {
-  id: string
-  wasUnread: boolean
-}
+export const sectionOf = ({ archived, kind }: ChannelState, isFavourite: boolean): SectionName =>
+  archived && kind !== 'direct' ? 'archived' : isFavourite ? 'favourites' : 'recent'
 
-function sectionOf(row: Row, open: OpenRow | null): SectionName {
-  if (row.isArchived && !row.isDirect) return 'archived'
-  if (open?.id === row.id ? open.wasUnread : row.isUnread) return 'unread'
-  if (row.isFavourite) return 'favourites'
-  return row.isDirect ? 'direct' : 'channels'
-}
+/** The time of the last message, stored or queued at this edge node. Reactions, edits, notices and thread-only replies do not count. */
+export const activeAt = (channel: ChannelState, queued: readonly WaitingMessage[] = []): number =>
+  queued.reduce(
+    (newest, { kind, at, data }) => (kind === 'text' && !data?.threadOnly ? Math.max(newest, at) : newest),
+    Math.max(channel.last?.at ?? 0, channel.activeAt ?? 0),
+  )
 
 const collator = new Intl.Collator(undefined, { numeric: true })
 
-/** The sections that have rows. Direct messages are sorted by their last message, all others by name. */
-export function sections<R extends Row>(rows: readonly R[], open: OpenRow | null) {
-  return sectionNames
-    .map((name) => ({
-      name,
-      rows: rows
-        .filter((row) => sectionOf(row, open) === name)
-        .sort((a, b) => (name === 'direct' ? b.lastAt - a.lastAt : 0) || collator.compare(a.title, b.title)),
-    }))
-    .filter((section) => section.rows.length > 0)
+/** Newest first. Muted conversations follow the others, so that a busy one does not stay at the top. */
+export const byRecency = (a: Row, b: Row): number =>
+  Number(a.isMuted) - Number(b.isMuted) || b.activeAt - a.activeAt || collator.compare(a.title, b.title)
+
+/** The current rows in the places that they have in `held`. New rows are appended. */
+export function inHeldOrder<R extends Row>(rows: readonly R[], held: readonly R[] | null): readonly R[] {
+  if (held === null) return rows
+  const left = new Map(rows.map((row) => [row.id, row]))
+  const kept = held.flatMap(({ id, section }) => {
+    const row = left.get(id)
+    left.delete(id)
+    return row ? { ...row, section } : []
+  })
+  return [...kept, ...left.values()]
 }

@@ -193,6 +193,8 @@ export interface ChannelState extends ChannelFacts {
   shared?: number
   /** Only in `ready`, if `auth` asked for `previews`: the newest message that this person may read. */
   last?: LastMessage
+  /** In place of `last`, for sorting: the time of the newest entry, or of the channel's creation if it has no message. */
+  activeAt?: number
   /**
    * direct: the other person. With `peers`, a stand-in for clients before 0.3.0: the channel's id, and the joined names of the others.
    * In both cases, `@` followed by `name` refers to the channel.

@@ -9,12 +9,9 @@ import {
   useRef,
   useState,
 } from 'react'
+import { useHeld } from '../../../components/hooks/use-held.ts'
 import type { Fault } from '../card/fault.ts'
 import { AlarmsContext } from '../store/use-alarms.ts'
-
-/** The order is released when the pointer has rested for this long, so that a parked mouse holds nothing. */
-const restMs = 2_000
-const maxHoldMs = 10_000
 
 type List = RefObject<HTMLElement | null>
 
@@ -24,35 +21,7 @@ const cardOf = (row: Element | null | undefined) => row?.firstElementChild as HT
 /** While the pointer moves over the list, each row keeps its place and shows its new state. New rows are appended. */
 export function useHeldOrder(list: List, faults: readonly Fault[]): readonly Fault[] {
   const store = useContext(AlarmsContext)
-  const [held, setHeld] = useState<readonly Fault[] | null>(null)
-  const hold = useEffectEvent(() => setHeld(faults))
-  useEffect(() => {
-    const element = list.current
-    let heldAt: number | null = null
-    let timer: ReturnType<typeof setTimeout> | undefined
-    const release = () => {
-      clearTimeout(timer)
-      heldAt = null
-      setHeld(null)
-    }
-    const onMove = () => {
-      if (heldAt === null) hold()
-      heldAt ??= performance.now()
-      clearTimeout(timer)
-      timer = setTimeout(release, Math.min(restMs, heldAt + maxHoldMs - performance.now()))
-    }
-    // A finger leaves at the end of each tap.
-    const onLeave = ({ pointerType }: PointerEvent) => pointerType === 'touch' || release()
-    const listening = new AbortController()
-    const { signal } = listening
-    element?.addEventListener('pointermove', onMove, { signal })
-    element?.addEventListener('pointerdown', onMove, { signal })
-    element?.addEventListener('pointerleave', onLeave, { signal })
-    return () => {
-      listening.abort()
-      clearTimeout(timer)
-    }
-  }, [list])
+  const held = useHeld(list, faults)
   if (held === null) return faults
   const current = new Map(faults.map((each) => [each.key, each]))
   const keys = new Set(held.map(({ key }) => key))

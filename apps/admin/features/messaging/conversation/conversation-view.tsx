@@ -9,7 +9,7 @@ import { Tag } from '../../../components/chat/tag.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { failureOf } from '../../../lib/errors.ts'
-import { ChannelMark, channelTitle, kindTexts, stateWords } from '../../../live/channels/channel-looks.tsx'
+import { ChannelMark, channelTitle, stateWords } from '../../../live/channels/channel-looks.tsx'
 import { hasRow } from '../../../live/channels/conversation.ts'
 import { unreadLineOf } from '../../../live/channels/preferences.ts'
 import { useMarks, useMembers } from '../../../live/channels/use-members.ts'
@@ -226,8 +226,7 @@ export const ConversationView = memo(function ConversationView(props: Conversati
             <bdi>
               {isSuspended
                 ? t`This person cannot sign in to read your messages.`
-                : channel.topic ||
-                  (presence && !channel.peers ? stateWords[presence] : kindTexts[channel.kind].text)}
+                : channel.topic || (presence && !channel.peers && stateWords[presence])}
             </bdi>
             <StatusMark person={channel.peer?.id} hasText />
           </div>

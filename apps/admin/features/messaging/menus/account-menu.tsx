@@ -1,16 +1,13 @@
 'use client'
 import { t } from '@lingui/core/macro'
 import { BookIcon } from '@patternfly/react-icons/dist/esm/icons/book-icon'
-import { BookmarkIcon } from '@patternfly/react-icons/dist/esm/icons/bookmark-icon'
 import { CogIcon } from '@patternfly/react-icons/dist/esm/icons/cog-icon'
 import { LaptopIcon } from '@patternfly/react-icons/dist/esm/icons/laptop-icon'
 import { SignOutAltIcon } from '@patternfly/react-icons/dist/esm/icons/sign-out-alt-icon'
 import { TachometerAltIcon } from '@patternfly/react-icons/dist/esm/icons/tachometer-alt-icon'
-import { UserCheckIcon } from '@patternfly/react-icons/dist/esm/icons/user-check-icon'
 import { lazy, useSyncExternalStore } from 'react'
 import { showDialog } from '../../../components/chat/dialogs.tsx'
 import { MenuGroup, MenuItem } from '../../../components/chat/menu.tsx'
-import { openPanel } from '../../../components/chat/panel-address.ts'
 import { useIsPhone } from '../../../components/hooks/use-media.ts'
 import { useRouter } from '../../../lib/failover/use-router.ts'
 import { paths } from '../../../lib/paths.ts'
@@ -46,15 +43,6 @@ export function AccountMenuItems() {
             icon={<TachometerAltIcon />}
             onSelect={() => router.push(paths.overview())}
           >{t`Admin console`}</MenuItem>
-        )}
-        {isPhone && (
-          <MenuItem icon={<BookmarkIcon />} onSelect={() => openPanel('saved')}>{t`Saved messages`}</MenuItem>
-        )}
-        {isPhone && may('presence.list') && (
-          <MenuItem
-            icon={<UserCheckIcon />}
-            onSelect={() => router.push(paths.presence())}
-          >{t`Presence`}</MenuItem>
         )}
         <ProfileItem />
         <NotificationsItem />

@@ -4,14 +4,15 @@ import { useToasts } from '../../../components/notice/toasts.tsx'
 import { failureOf } from '../../../lib/errors.ts'
 
 async function importContents() {
-  const [account, channel, message, sheet, emoji] = await Promise.all([
+  const [account, list, channel, message, sheet, emoji] = await Promise.all([
     import('./account-menu.tsx'),
+    import('./list-menu.tsx'),
     import('./channel-menu.tsx'),
     import('./message-menu.tsx'),
     import('./message-sheet.tsx'),
     import('../emoji/emoji-picker.tsx'),
   ])
-  return { ...account, ...channel, ...message, ...sheet, ...emoji }
+  return { ...account, ...list, ...channel, ...message, ...sheet, ...emoji }
 }
 
 type Contents = Awaited<ReturnType<typeof importContents>>

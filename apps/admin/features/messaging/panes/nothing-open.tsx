@@ -37,23 +37,20 @@ export function NothingOpen({ isMissing, onOpen, onBack }: NothingOpenProps) {
         </TextButton>
       </div>
     )
-  if (hasChannels)
-    return (
-      <div className={css.empty}>
-        <CommentsIcon />
-        <h2>{t`Choose a channel`}</h2>
-        <p>{t`Press / to search all messages, or select + to start a conversation.`}</p>
-      </div>
-    )
+  // No conversation opens by itself, because that would mark its messages as read.
   return (
     <div className={css.empty}>
       <CommentsIcon />
-      <h2>{t`You are not in any channels yet`}</h2>
+      <h2>{hasChannels ? t`Choose a conversation` : t`You are not in any channels yet`}</h2>
       <p>
-        <Trans>
-          Join an open channel or send a direct message. Channels that you are added to appear here
-          immediately.
-        </Trans>
+        {hasChannels ? (
+          t`The list shows the newest conversations first. An amber badge marks direct messages and mentions.`
+        ) : (
+          <Trans>
+            Join an open channel or send a direct message. Channels that you are added to appear here
+            immediately.
+          </Trans>
+        )}
       </p>
       <div className={css.emptyActions}>
         <StartButtons onOpen={onOpen} />

@@ -40,7 +40,7 @@ function useMayCreate(): boolean {
   return byRole || bySetting.data === true
 }
 
-/** For somebody who has no channel yet. */
+/** Shown while no conversation is open. */
 export function StartButtons({ onOpen }: StartProps) {
   const mayCreate = useMayCreate()
   return (

@@ -13,6 +13,7 @@ import type { Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { editedData } from '@holdfast/api/contract/message-data'
 import type { Items } from '../../../lib/storage/items.ts'
+import { waitsForReading } from '../../../live/channels/read-marks.ts'
 import { type LiveState, lastRead, type WaitingMessage } from '../../../live/live-state.ts'
 import { StoredKeys } from '../../../live/offline/stored-keys.ts'
 
@@ -144,7 +145,7 @@ export class UrgentInbox {
   #add(entry: Entry | WaitingMessage, seq: number | null): boolean {
     const { channel, from, at, body, data } = entry
     if (entry.kind !== 'text' || entry.priority !== 'urgent' || from === this.#o.personId) return false
-    if (data?.ack || data?.repeats || data?.silenced) return false
+    if (!waitsForReading(entry)) return false
     const key = messageKey(entry)
     const known = this.#known.get(channel) ?? new Map<string, UrgentMessage>()
     this.#known.set(channel, known)

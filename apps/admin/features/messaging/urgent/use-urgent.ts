@@ -1,5 +1,6 @@
 'use client'
 import { createContext, useContext, useSyncExternalStore } from 'react'
+import { isCleared } from '../../alarms/store/alarm.ts'
 import { useAlarms } from '../../alarms/store/use-alarms.ts'
 import { noUrgent, type UrgentInbox, type UrgentState } from './urgent-inbox.ts'
 
@@ -14,9 +15,11 @@ export function useUrgent<Part>(select: (state: UrgentState) => Part): Part {
   return useSyncExternalStore(inbox?.subscribe ?? toNothing, read, read)
 }
 
-/** The number of unopened urgent messages and unanswered urgent alarms in the channels that `has` accepts. */
+/** The number of unopened urgent messages and ringing urgent alarms in the channels that `has` accepts. */
 export const useUrgentCount = (has: (channel: string) => boolean = () => true): number =>
   useUrgent(({ messages }) => messages.filter(({ channel }) => has(channel)).length) +
   useAlarms(
-    ({ waiting }) => waiting.filter(({ channel, priority }) => priority === 'urgent' && has(channel)).length,
+    ({ waiting }) =>
+      waiting.filter((alarm) => alarm.priority === 'urgent' && !isCleared(alarm) && has(alarm.channel))
+        .length,
   )

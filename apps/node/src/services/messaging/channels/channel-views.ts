@@ -19,7 +19,7 @@ import { inChannelSql } from '../../../state/operations/thread-only-sql.ts'
 import { type AccountPreferences, accountScope, preferenceSql } from '../../../state/preferences.ts'
 import { SourceMarks } from '../../../state/sources.ts'
 import { JoinTimes } from './join-times.ts'
-import { LastMessages } from './last-messages.ts'
+import { activityTimes, LastMessages } from './last-messages.ts'
 
 type MarkRow = Row<'mark', 'channelNo' | 'delivered' | 'read'>
 
@@ -109,10 +109,12 @@ export class ChannelViews {
 
   /** As `all`, with each channel's last message. */
   allWithLast(person: PersonRecord, branch?: string): ChannelState[] {
-    const found = this.lastMessages.of([...this.directory.channelsOf(person.no)], person.no)
+    const channels = [...this.directory.channelsOf(person.no)]
+    const found = this.lastMessages.of(channels, person.no)
+    const times = activityTimes(channels)
     return this.all(person, branch).map((state) => {
       const last = found.get(state.id)
-      return last === undefined ? state : { ...state, last }
+      return last === undefined ? { ...state, activeAt: times.get(state.id) ?? 0 } : { ...state, last }
     })
   }
 

@@ -20,6 +20,17 @@ interface LastRow extends Row<'message', 'key' | 'at' | 'body' | 'clientId'> {
   nodeText: string | null
 }
 
+const newestFirst = (channels: readonly ChannelRecord[]) => channels.toSorted((a, b) => b.lastAt - a.lastAt)
+
+/** By channel ID: the time to sort a channel by if `LastMessages` finds no message. After a complete scan, it has only notices. */
+export const activityTimes = (channels: readonly ChannelRecord[]): Map<string, number> =>
+  new Map(
+    newestFirst(channels).map(({ id, head, lastAt, createdAt }, rank) => [
+      id,
+      head === 0 || (rank < limits.previewChannels && head <= scanEntries) ? createdAt : lastAt,
+    ]),
+  )
+
 /** Reads the last message of a user's channels, for clients that ask for it in `auth`. */
 export class LastMessages {
   readonly #newest: Database.Statement
@@ -36,7 +47,7 @@ export class LastMessages {
   /** By channel id, for the most recently active channels. */
   of(channels: readonly ChannelRecord[], personNo: number): Map<string, LastMessage> {
     const found = new Map<string, LastMessage>()
-    const recent = channels.toSorted((a, b) => b.lastAt - a.lastAt).slice(0, limits.previewChannels)
+    const recent = newestFirst(channels).slice(0, limits.previewChannels)
     for (const channel of recent) {
       const { id, no, head } = channel
       const from = Math.max(firstReadable(channel, personNo), head - scanEntries + 1)
