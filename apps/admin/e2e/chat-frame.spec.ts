@@ -14,6 +14,14 @@ import {
 const row = (page: Page, name: string) =>
   page.getByRole('navigation', { name: 'Channels' }).getByRole('button', { name })
 
+const rows = (page: Page) => page.locator('button[data-channel]')
+
+async function expectTwelveRows(page: Page): Promise<void> {
+  expect(await page.evaluate(() => [innerWidth, innerHeight])).toEqual([1280, 720])
+  await expect(page.getByRole('button', { name: /^Notifications are/ })).toBeVisible()
+  for (const n of [0, 11]) await expect(rows(page).nth(n)).toBeInViewport({ ratio: 1 })
+}
+
 /** Names of the visible controls that are narrower or lower than 44 px. */
 const smallTargets = (area: Locator) =>
   area.locator('button:visible, textarea:visible, input:visible').evaluateAll((controls) =>
@@ -25,7 +33,7 @@ const smallTargets = (area: Locator) =>
       .map((control) => control.ariaLabel ?? control.textContent),
   )
 
-test('10 messages fit a laptop screen, and the sidebar shows unread channels with their last message', async ({
+test('10 messages fit a laptop screen, and the sidebar shows recent conversations, drafts and unread messages', async ({
   contexts,
   node,
 }) => {
@@ -46,7 +54,7 @@ test('10 messages fit a laptop screen, and the sidebar shows unread channels wit
   await expect(row(page, tides.name)).toHaveAccessibleDescription(/High water at 6/)
   await expectAccessible(page)
 
-  const unread = page.getByRole('region', { name: 'Unread' }).getByRole('button', { name: tides.name })
+  const unread = row(page, tides.name)
   await unread.click()
   await expect(unread).not.toContainText('unread')
   await write(page, tides.name, 'Wrong channel')
@@ -54,10 +62,51 @@ test('10 messages fit a laptop screen, and the sidebar shows unread channels wit
   await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
   await expect(unread).toHaveAccessibleDescription(/Message deleted/)
   await row(page, watch.name).click()
-  await expect(unread).toHaveCount(0)
   await page.goto(`${node.url}/messages`)
   await expect(row(page, watch.name)).toHaveAttribute('aria-current', 'true')
   await expect(row(page, tides.name)).toHaveAccessibleDescription(/Message deleted/)
+
+  await test.step('a direct message goes to the top, and a row that moves keeps the focus', async () => {
+    await expect(rows(page)).toContainText([tides.name, watch.name])
+    await page.mouse.move(800, 400)
+    await row(page, tides.name).focus()
+    await post(ben, watch.id, 'Line 15 is fast.')
+    await expect(rows(page)).toContainText([watch.name, tides.name])
+    await expect(row(page, tides.name)).toBeFocused()
+    await ben.page.goto(`${node.url}/messages?person=${ana.id}`)
+    await write(ben.page, 'Ana Keller', 'Call me.')
+    await expect(rows(page).first()).toHaveAccessibleName(/Ben Osei 1 unread direct message/)
+    await page.keyboard.press('ArrowUp')
+    await expect(row(page, watch.name)).toBeFocused()
+  })
+
+  await test.step('a draft marks its row until it is empty', async () => {
+    const field = page.getByRole('textbox', { name: `Message ${watch.name}` })
+    await field.fill('Half a')
+    await expect(row(page, watch.name)).toContainText('Draft')
+    await field.fill('')
+    await expect(row(page, watch.name)).not.toContainText('Draft')
+    await message(page, 'Line 15').hover()
+    await message(page, 'Line 15').getByRole('button', { name: 'Reply in thread' }).click()
+    const reply = page.getByRole('region', { name: 'Thread' }).getByRole('textbox')
+    await reply.fill('Which one?')
+    await expect(message(page, 'Line 15').getByRole('button', { name: 'Draft' })).toBeVisible()
+    await page.reload()
+    await expect(row(page, watch.name)).toContainText('Draft')
+    await reply.press('Enter')
+    await expect(row(page, watch.name)).not.toContainText('Draft')
+    const file = { name: 'tides.txt', mimeType: 'text/plain', buffer: Buffer.from('6:00') }
+    await page.locator('input[type=file]').first().setInputFiles(file)
+    await expect(row(page, watch.name)).toContainText('Draft')
+  })
+
+  await test.step('Mark all as read reaches the node', async () => {
+    await post(ben, tides.id, `@${ana.name} Low water at 12`)
+    await expect(unread).toContainText('1 unread mention')
+    await page.keyboard.press('Shift+Escape')
+    await expect(rows(page).filter({ hasText: 'unread' })).toHaveCount(0)
+    await expect(message(ben.page, 'Call me.').getByRole('button', { name: /^Read/ })).toBeVisible()
+  })
 })
 
 test('a phone has one header of at most 56 px and 44 px targets, also with the keyboard open', async ({
@@ -117,15 +166,18 @@ test('a phone has one header of at most 56 px and 44 px targets, also with the k
   expect(await page.evaluate(() => navigation.canGoBack)).toBe(false)
 })
 
-test('members never see the console’s navigation, and staff switch without reconnecting', async ({
+test('12 conversations fit, members never see the console’s navigation, and staff switch without reconnecting', async ({
   contexts,
   page,
   context,
   node,
 }) => {
-  const { page: member } = await addTalker(contexts, node, 'Ana Keller')
+  const { page: member, id } = await addTalker(contexts, node, 'Ana Keller')
+  for (let n = 0; n < 12; n++) await addChannel(node, { members: [id] })
   await member.goto(`${node.url}/messages`)
-  await member.getByRole('button', { name: 'Presence' }).click()
+  await expectTwelveRows(member)
+  await member.getByRole('button', { name: 'Chat menu' }).click()
+  await member.getByRole('menuitem', { name: 'Presence' }).click()
   await expect(member.getByRole('heading', { name: 'Presence', level: 1 })).toBeVisible()
   await chooseAccountItem(member, 'My account')
   await expect(member.getByRole('heading', { name: 'My account', level: 1 })).toBeVisible()
@@ -142,6 +194,8 @@ test('members never see the console’s navigation, and staff switch without rec
   const channel = await addChannel(node, { members: [] })
   await signIn(context, node)
   await openChannel(page, node, channel)
+  await expect(page.getByText('Add a second factor')).toBeVisible()
+  await expectTwelveRows(page)
   await page.getByRole('button', { name: 'Admin console' }).click()
   await page.getByRole('navigation', { name: 'Pages' }).getByRole('link', { name: 'Messages' }).click()
   await expect(row(page, channel.name)).toBeVisible()

@@ -40,7 +40,8 @@ test('favourites, saved messages and the unread mark follow the user', async ({ 
 
   await openChannel(tab, node, other)
   await expect(tab.getByRole('region', { name: 'Favourites' })).toContainText(tides.name)
-  await tab.getByRole('button', { name: 'Saved', exact: true }).click()
+  await tab.getByRole('button', { name: 'Chat menu' }).click()
+  await tab.getByRole('menuitem', { name: 'Saved messages' }).click()
   const panel = tab.getByRole('region', { name: 'Saved messages' })
   await expect(panel).toContainText('Gate 2 closes at six')
   await panel.getByRole('button', { name: /Gate 2 closes at six/ }).click()

@@ -51,7 +51,7 @@ test('a picture and a status reach others live, and an administrator removes the
   await expectAccessible(ben.page)
   await card.getByRole('button', { name: 'Message' }).click()
   await write(ben.page, 'Ana Keller', 'Call me afterwards.')
-  const row = ben.page.getByRole('region', { name: 'Direct messages' })
+  const row = ben.page.getByRole('region', { name: 'Conversations' })
   await expect(row.getByRole('img', { name: 'In a meeting' })).toBeVisible()
 
   await signIn(context, node)
@@ -81,7 +81,7 @@ test('a direct conversation takes up to 8 people', async ({ contexts, node }) =>
   await page.getByRole('button', { name: `Remove ${names[7]}` }).click()
   await page.getByRole('button', { name: 'Open', exact: true }).click()
   await write(page, '', 'Hello, crew.')
-  await expect(page.getByRole('region', { name: 'Direct messages' })).toContainText(names[6] ?? '')
+  await expect(page.getByRole('region', { name: 'Conversations' })).toContainText(names[6] ?? '')
   await expect(page.getByRole('button', { name: 'Show 8 members' })).toBeVisible()
 })
 

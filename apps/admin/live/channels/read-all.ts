@@ -24,7 +24,7 @@ interface Target {
 }
 
 interface ReadAllOptions {
-  client: Pick<Client, 'perform' | 'channels'>
+  client: Pick<Client, 'perform' | 'channels' | 'state'>
   reading: Pick<ReadMarks, 'markSkipped'>
   state: () => LiveState
   update: (change: (state: LiveState) => LiveState) => void
@@ -98,7 +98,7 @@ export class ReadAll {
   }
 
   get #isLive(): boolean {
-    return this.#o.state().link.state === 'live'
+    return ['live', 'read-only'].includes(this.#o.client.state)
   }
 
   async #mark(id: string, target: Target): Promise<void> {

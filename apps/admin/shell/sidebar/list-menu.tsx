@@ -17,7 +17,7 @@ export function ListMenu() {
     toasts.info(
       t`Marked as read`,
       messaging.state.link.state === 'live'
-        ? t`Alarms and urgent messages still need your attention.`
+        ? t`Alarms and unseen urgent messages are not affected.`
         : t`Your other devices will follow when the connection returns.`,
     )
   }

@@ -27,7 +27,8 @@ const meanings: {
     branch: 'Timeline of the client’s stored positions, from `ready`; see [timelines](#timelines-branches).',
     memberChanges: 'With `false`, the node can omit the `channel` frame when another member joins or leaves.',
     probes: 'The client answers `probe` with [`sound`](#sound), and is reachable only while it can sound.',
-    previews: 'Asks for each channel’s last message (`last`) in `ready`.',
+    previews:
+      'Asks for each channel’s last message (`last`) in `ready`. A channel without one gets a time to sort by (`activeAt`).',
     ordered: 'Stops later writes from overtaking a write that failed temporarily; see [order](#order).',
     kinds:
       'Entry kinds that the client knows; it gets a `notice` in place of any [newer kind](compatibility.md) that it does not list.',

@@ -5,6 +5,10 @@ import { useSyncExternalStore } from 'react'
 import { Tag } from '../../../components/chat/tag.tsx'
 import { useMessaging } from '../../../live/use-messaging.tsx'
 
+/** The key of a thread's draft and attachments. */
+export const threadPlace = (channel: string, root: { from: string; id: string }): string =>
+  `${channel} ${root.from} ${root.id}`
+
 /** Whether a composer at `place` has text or attachments. A channel includes its threads, whose places begin with its ID. */
 export function useHasDraft(place: string): boolean {
   const { unsent, uploads } = useMessaging()

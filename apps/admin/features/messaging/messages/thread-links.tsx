@@ -14,6 +14,7 @@ import { unreadThreadsOf } from '../../../live/channels/preferences.ts'
 import { queuedReplyCount, storedSummary } from '../../../live/channels/reply-counts.ts'
 import { type LiveState, noneWaiting } from '../../../live/live-state.ts'
 import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
+import { DraftMark, threadPlace, useHasDraft } from './draft-mark.tsx'
 import type { AnyMessage } from './queued.tsx'
 import css from './thread-links.module.css'
 import { dayKey } from './timeline.ts'
@@ -91,7 +92,8 @@ interface ThreadLinkProps {
 export function ThreadLink(props: ThreadLinkProps) {
   const isInThread = useContext(ThreadRoot) !== null
   const replies = useLive((state) => (isInThread ? 0 : countIn(state, props.entry)))
-  return replies === 0 ? null : <Replies {...props} replies={replies} />
+  const hasDraft = useHasDraft(threadPlace(props.entry.channel, props.entry)) && !isInThread
+  return replies === 0 && !hasDraft ? null : <Replies {...props} replies={replies} />
 }
 
 function Replies({ entry, tabIndex, replies }: ThreadLinkProps & { replies: number }) {
@@ -108,9 +110,10 @@ function Replies({ entry, tabIndex, replies }: ThreadLinkProps & { replies: numb
       onClick={() => openPanel('thread', { in: entry.channel, thread: String(firstUnread ?? entry.seq) })}
     >
       <CommentsIcon />
-      <strong>{repliesText(replies)}</strong>{' '}
+      {replies > 0 && <strong>{repliesText(replies)}</strong>}{' '}
       {firstUnread !== undefined && <b className={css.unread}>{t`Unread`}</b>}{' '}
       <UnsentMark channel={entry.channel} root={entry.seq} />
+      <DraftMark place={threadPlace(entry.channel, entry)} />
       {lastAt !== undefined && (
         <span>
           {dayKey(lastAt) === dayKey(nodeNow())

@@ -12,6 +12,7 @@ import { channelTitle } from '../../../live/channels/channel-looks.tsx'
 import { noneWaiting } from '../../../live/live-state.ts'
 import { useLive } from '../../../live/use-messaging.tsx'
 import { useWriting } from '../composer/use-writing.tsx'
+import { threadPlace } from '../messages/draft-mark.tsx'
 import { ThreadRoot } from '../messages/thread-links.tsx'
 import { Loading } from '../panes/nothing-open.tsx'
 import { ThreadList, type ThreadMessages } from './thread-list.tsx'
@@ -104,7 +105,7 @@ function Conversation({ channel, messages, jumpTo, onOlder }: ConversationProps)
   const { actions, composer, mayWrite } = useWriting({
     channel,
     // Sender and ID stay the same when a queued root is stored, so the draft stays too.
-    thread: { root: rootRef, place: [channel.id, ...(root ? [root.from, root.id] : [rootRef])].join(' ') },
+    thread: { root: rootRef, place: root ? threadPlace(channel.id, root) : `${channel.id} ${rootRef}` },
     messages: () => [...(root ? [root] : []), ...replies, ...queued],
     // On a touch screen, the keyboard would cover the thread.
     autoFocus: matchMedia('(pointer: fine)').matches,

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { commandTypes } from '../../../state/commands.ts'
 import type { ChannelRecord } from '../../../state/directory.ts'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
-import { LastMessages } from './last-messages.ts'
+import { activityTimes, LastMessages } from './last-messages.ts'
 
 const channelId = idOf('c', 1)
 const reader = 2
@@ -63,4 +63,16 @@ test('regression: the preview of a posted alert carries whole lines for translat
     body: lines,
   })
   expect(sourceAfter([commandTypes.delete, 1, 1, 'deletion', channel.head])).toBeUndefined()
+})
+
+test('a channel without a preview is sorted by its creation, unless it may have a message', () => {
+  const channel = (id: string, head: number, lastAt: number) => ({ id, head, lastAt, createdAt: 1 })
+  const busy = Array.from({ length: limits.previewChannels - 2 }, (_, n) => channel(`busy-${n}`, 1, 9))
+  const times = activityTimes([
+    channel('old', 1, 2),
+    channel('notices', 3, 8),
+    channel('long', 900, 7),
+    ...busy,
+  ])
+  expect(['old', 'notices', 'long'].map((id) => times.get(id))).toEqual([2, 1, 7])
 })
