@@ -1,8 +1,8 @@
 /** Closed equipment alarms of the past weeks, which fill the alarm report. */
 import { priorities } from '@holdfast/api/contract/names'
 import { newId } from '../platform/random.ts'
-import { type Operation, operationText } from '../state/operations/codec.ts'
-import { equipment, equipmentChannel } from './equipment.ts'
+import type { Operation } from '../state/operations/codec.ts'
+import { alarmAck as ack, equipmentChannel, faultySources } from './equipment.ts'
 import { ownerName } from './facility.ts'
 import type { History, Step } from './history.ts'
 import { dayMs, historyDays } from './talk-history.ts'
@@ -10,7 +10,6 @@ import { between, pick, type Random, seededRandom } from './wording.ts'
 
 const seed = 112
 const minuteMs = 60_000
-const ack = { withinMs: 5 * minuteMs, from: 'any' } as const
 const technicians = ['anil', 'petra', 'elin', 'dmytro']
 const supervisor = 'gunnar'
 const escalationSender = 'holdfast-alarms'
@@ -40,17 +39,13 @@ const setEscalation = (history: History): Promise<unknown> =>
   })
 
 function faultSteps(at: number, random: Random): Step[] {
-  const source = pick(
-    random,
-    equipment.flatMap((each) => Array.from({ length: each.weight }, () => each)),
-  )
+  const source = pick(random, faultySources)
   const clientId = `fault-${at}`
-  const alarmKey = source.name
-  const fault = { body: source.fault, priority: priorities.indexOf('high'), data: { ack, alarmKey } }
+  const { key: alarmKey, text, allClear } = source.fault
+  const fault = { body: text, priority: priorities.indexOf('high'), data: { ack, alarmKey } }
   let seq = 0
   const raise = async (history: History): Promise<void> => {
-    await perform(history, source.name, { ...fault, clientId })
-    seq = history.channel(equipmentChannel).head
+    seq = await perform(history, source.name, { ...fault, clientId })
   }
   const escalate = (history: History): Promise<unknown> => {
     const { settings, channels } = history.core.directory
@@ -59,18 +54,22 @@ function faultSteps(at: number, random: Random): Step[] {
     return perform(history, escalationSender, {
       ...fault,
       channelNo: channels.get(target)?.no ?? 0,
-      body: `${source.fault}\n\nUnacknowledged alarm from ${source.displayName} in #${equipmentChannel} (escalation step 1).`,
+      body: `${text}\n\nUnacknowledged alarm from ${source.displayName} in #${equipmentChannel} (escalation step 1).`,
       data: { ack, escalates: { channel, from: history.person(source.name).id, id: clientId, step: 1 } },
     })
   }
   const steps: Step[] = [{ at, apply: raise }]
   const after = (ms: number, apply: Step['apply']): number => steps.push({ at: at + ms, apply })
   const clear: Step['apply'] = (history) =>
-    perform(history, source.name, { body: source.allClear, data: { alarmKey, allClear: true } })
+    perform(history, source.name, { body: allClear, data: { alarmKey, allClear: true } })
 
   if (random() < shares.repeated) after(minuteMs, (history) => perform(history, source.name, fault))
   if (random() < shares.selfClearing) {
-    after(between(random, 70_000, 3 * minuteMs), clear)
+    const clearMs = between(random, 70_000, 3 * minuteMs)
+    after(clearMs, clear)
+    // A cleared alarm stays listed until somebody has seen it.
+    const reader = pick(random, technicians)
+    after(clearMs + minuteMs, (history) => perform(history, reader, { name: 'acknowledge', target: seq }))
     return steps
   }
   const isEscalated = random() < shares.escalated
@@ -82,17 +81,5 @@ function faultSteps(at: number, random: Random): Step[] {
   return steps
 }
 
-function perform(history: History, author: string, fields: Partial<Operation>): Promise<unknown> {
-  return history.core.proposer.proposeEncoded(
-    operationText({
-      name: 'send',
-      channelNo: history.channel(equipmentChannel).no,
-      personNo: history.person(author).no,
-      clientId: `fault-${history.clock.now()}`,
-      target: null,
-      body: '',
-      priority: 0,
-      ...fields,
-    }),
-  )
-}
+const perform = (history: History, author: string, fields: Partial<Operation>): Promise<number> =>
+  history.perform(history.channel(equipmentChannel).id, author, fields)

@@ -1,30 +1,27 @@
-/**
- * The live traffic of the demo. The people come in, a few each second, and then four things go on until the end:
- * conversations, comings and goings, reports of the weather mast, and now and then a device that asks for enrolment.
- */
-import { setTimeout as sleep } from 'node:timers/promises'
-import { createApi, type Fetch } from '@holdfast/api/client/api'
+/** The simulated people arrive, a few each second. They then talk, leave and return, and occasionally enrol a device. */
+import { createApi } from '@holdfast/api/client/api'
 import { deviceKeyOf, generateKeyPair } from '@holdfast/api/client/device-key'
 import { enrol, login } from '@holdfast/api/client/login'
 import { talk } from './conversations.ts'
-import { dutyHolders } from './duty-history.ts'
+import { electricians } from './duty-history.ts'
 import { channels, demoPassword } from './facility.ts'
+import { imageChannels } from './scenes.ts'
 import type { SimulatedPerson } from './simulated-person.ts'
-import { between, pick, type Random, spoken, weatherReport } from './wording.ts'
+import type { Simulation, Site } from './simulation.ts'
+import { pick, spoken } from './wording.ts'
 
 /** Bounds of the pace, all in milliseconds: at least, at most. */
 const pace = {
   arrival: [150, 500],
-  betweenConversations: [500, 3500],
+  betweenConversations: [15_000, 45_000],
   typing: [800, 2600],
-  betweenLines: [700, 4200],
+  betweenLines: [2000, 7000],
   betweenGoings: [6000, 20_000],
   gone: [15_000, 70_000],
-  weather: [45_000, 60_000],
   enrolment: [90_000, 240_000],
 } as const
-/** Conversations at once; with the pace this keeps the demo below three messages a second. */
-const maxConversations = 4
+/** For this long, nobody talks in the channels with images. */
+const quietMs = 15 * 60_000
 /** People who may be away or gone at once. */
 const maxMissing = 5
 /** Devices that ask in one run; a person decides about each. */
@@ -42,67 +39,60 @@ const enrolling = [
 ] as const
 
 export interface CrowdOptions {
-  url: string
-  fetch: Fetch
+  site: Site
+  simulation: Simulation
   people: readonly SimulatedPerson[]
-  random: Random
-  /** Something that a simulated person could not do; the demo goes on. */
-  onTrouble: (error: Error) => void
 }
 
 export class Crowd {
   private readonly o: CrowdOptions
-  private readonly end = new AbortController()
-  private readonly going = new Set<Promise<void>>()
   private readonly missing = new Set<SimulatedPerson>()
+  private readonly startedAt = Date.now()
 
   constructor(options: CrowdOptions) {
     this.o = options
   }
 
   start(): void {
-    this.track(this.arriveThenTalk())
-  }
-
-  /** Stops the talk, then everybody signs out. */
-  async stop(): Promise<void> {
-    this.end.abort()
-    await Promise.all(this.going)
-    await Promise.allSettled(this.o.people.map((person) => person.signOut()))
+    this.o.simulation.spawn(() => this.arriveThenTalk())
   }
 
   private async arriveThenTalk(): Promise<void> {
-    for (const person of this.o.people) {
-      await this.attempt(() => person.come())
-      await this.pause(pace.arrival)
+    const { people, simulation } = this.o
+    for (const person of people) {
+      await this.o.simulation.attempt(() => person.come())
+      await this.o.simulation.pause(pace.arrival)
     }
-    for (let i = 0; i < maxConversations; i++) this.track(this.repeat(() => this.conversation()))
-    this.track(this.repeat(() => this.goAndReturn()))
-    this.track(this.repeat(() => this.reportWeather()))
-    this.track(this.enrolDevices())
+    simulation.every(pace.betweenGoings, () => this.goAndReturn())
+    simulation.spawn(() => this.enrolDevices())
+    await this.conversation()
+    simulation.every(pace.betweenConversations, () => this.conversation())
   }
 
   private async conversation(): Promise<void> {
-    await this.pause(pace.betweenConversations)
-    const channel = pick(this.o.random, this.weighted)
+    const isEarly = Date.now() - this.startedAt < quietMs
+    const channel = pick(
+      this.o.simulation.random,
+      this.weighted.filter((name) => !(isEarly && imageChannels.includes(name))),
+    )
     const ids = this.o.people.map((person) => ({ person, id: person.channelId(channel) }))
     const speakers = ids.filter(({ person, id }) => person.present && id !== null)
     const stock = talk[channel]
     if (speakers.length < 2 || stock === undefined) return
-    const first = Math.floor(this.o.random() * speakers.length)
+    const first = Math.floor(this.o.simulation.random() * speakers.length)
     let before: number | null = null
-    for (const line of spoken(pick(this.o.random, stock), this.o.random)) {
+    for (const line of spoken(pick(this.o.simulation.random, stock), this.o.simulation.random)) {
       const letter = line.speaker.charCodeAt(0) - 'a'.charCodeAt(0)
       const speaker = speakers[(first + letter) % speakers.length]
       if (!speaker?.person.present || speaker.id === null) return
       const { person, id } = speaker
       person.typing(id)
-      await this.pause(pace.typing)
+      await this.o.simulation.pause(pace.typing)
       before = await person.say(id, line.text, {
         priority: line.priority,
         ...(line.answersLineBefore && before !== null ? { reply: before } : {}),
       })
-      await this.pause(pace.betweenLines)
+      await this.o.simulation.pause(pace.betweenLines)
     }
   }
 
@@ -113,77 +103,40 @@ export class Crowd {
 
   /** Somebody puts the device down, or loses the network, and is back some time later. */
   private async goAndReturn(): Promise<void> {
-    await this.pause(pace.betweenGoings)
     // The visitor may have ended somebody's session.
-    for (const person of this.o.people) if (person.lost) await this.attempt(() => person.come())
-    const here = this.o.people.filter((person) => person.present && person.name !== 'weather-mast')
+    for (const person of this.o.people) if (person.lost) await this.o.simulation.attempt(() => person.come())
+    const here = this.o.people.filter((person) => person.present)
     if (here.length === 0 || this.missing.size >= maxMissing) return
-    const person = pick(this.o.random, here)
-    // A disconnected holder would raise an alert.
-    const leaves = this.o.random() < 0.5 && !dutyHolders.has(person.name)
+    const person = pick(this.o.simulation.random, here)
+    // The electricians stay connected to take the equipment's alarms.
+    const leaves = this.o.simulation.random() < 0.5 && !electricians.includes(person.name)
     this.missing.add(person)
     if (leaves) person.leave()
     else person.setAway(true)
-    this.track(this.comeBack(person, leaves))
+    this.o.simulation.spawn(() => this.comeBack(person, leaves))
   }
 
   private async comeBack(person: SimulatedPerson, left: boolean): Promise<void> {
-    await this.pause(pace.gone)
+    await this.o.simulation.pause(pace.gone)
     this.missing.delete(person)
-    if (left) await this.attempt(() => person.come())
+    if (left) await this.o.simulation.attempt(() => person.come())
     else person.setAway(false)
-  }
-
-  private async reportWeather(): Promise<void> {
-    const mast = this.o.people.find((person) => person.name === 'weather-mast')
-    const id = mast?.channelId('weather-and-tide')
-    if (mast && id) await mast.say(id, weatherReport(Date.now()), {})
-    await this.pause(pace.weather)
   }
 
   private async enrolDevices(): Promise<void> {
     for (const [name, deviceName, platform] of enrolling.slice(0, maxEnrolments)) {
-      await this.pause(pace.enrolment)
-      await this.attempt(() => this.enrolOne(name, { name: deviceName, platform }))
+      await this.o.simulation.pause(pace.enrolment)
+      await this.o.simulation.attempt(() => this.enrolOne(name, { name: deviceName, platform }))
     }
   }
 
   /** Signs in without a key, enrols a new one, and leaves: the device waits for approval. */
   private async enrolOne(name: string, device: { name: string; platform: string }): Promise<void> {
-    const { url, fetch } = this.o
+    const { url, fetch } = this.o.site
     const deviceKey = await deviceKeyOf(await generateKeyPair({ extractable: false }))
     const { token } = await login({ urls: [url], name, password: demoPassword, fetch })
     const api = createApi({ urls: [url], token, fetch })
     await enrol(api, { deviceKey, device })
     await api.auth.logout.mutate()
-  }
-
-  private pause([leastMs, mostMs]: readonly [number, number]): Promise<void> {
-    return sleep(between(this.o.random, leastMs, mostMs), undefined, { signal: this.end.signal })
-  }
-
-  /** A refusal, such as that of a device which the visitor has revoked, ends the deed and not the demo. */
-  private async attempt(deed: () => Promise<void>): Promise<void> {
-    try {
-      await deed()
-    } catch (error) {
-      if (this.end.signal.aborted) return
-      this.o.onTrouble(error instanceof Error ? error : new Error(String(error)))
-    }
-  }
-
-  private async repeat(work: () => Promise<void>): Promise<void> {
-    for (;;) await work()
-  }
-
-  /** Waits for the work at the end; that it was interrupted then is no error. */
-  private track(work: Promise<void>): void {
-    const tracked = work
-      .catch((error: unknown) => {
-        if (!this.end.signal.aborted)
-          this.o.onTrouble(error instanceof Error ? error : new Error(String(error)))
-      })
-      .finally(() => this.going.delete(tracked))
-    this.going.add(tracked)
   }
 }

@@ -13,6 +13,7 @@ import {
 } from '@holdfast/api/client/device-key'
 import * as z from 'zod'
 import { atomicWriteFile } from '../platform/files.ts'
+import type { Secrets } from './site-history.ts'
 
 const fileName = 'demo.json'
 const privateJwk = z.object({ kty: z.string(), crv: z.string(), x: z.string(), y: z.string(), d: z.string() })
@@ -21,6 +22,8 @@ const schema = z.object({
   complete: z.boolean(),
   /** Private keys by the device's name. */
   keys: z.record(z.string(), privateJwk),
+  /** Absent in a folder of 0.4.0 or earlier. */
+  secrets: z.record(z.string(), z.string()).optional(),
 })
 type DemoFile = z.infer<typeof schema>
 
@@ -69,7 +72,12 @@ export class DemoKeys {
     return this.file.complete
   }
 
-  async markComplete(): Promise<void> {
+  get secrets(): Secrets | undefined {
+    return this.file.secrets
+  }
+
+  async markComplete(secrets: Secrets): Promise<void> {
+    this.file.secrets = secrets
     this.file.complete = true
     await this.write()
   }

@@ -55,10 +55,10 @@ it('fills a facility with a past that is whole, and people go on talking in it; 
     const status = await api.overview.status.query()
     expect(status).toMatchObject({
       facility: facilityName,
-      people: people.filter(({ kind }) => kind === 'person').length,
+      people: people.length,
     })
     expect(status.messages).toBeGreaterThan(1500)
-    expect(status.devices).toMatchObject({ approved: 20, pending: 3, offlineWatched: 0 })
+    expect(status.devices).toMatchObject({ approved: 43, pending: 3, offlineWatched: 0 })
     expect((await api.devices.list.query({ status: 'revoked' })).total).toBe(3)
     expect((await api.groups.list.query({})).total).toBe(groups.length)
     expect((await api.channels.listAll.query({})).total).toBe(channels.length)
@@ -78,7 +78,7 @@ it('fills a facility with a past that is whole, and people go on talking in it; 
     const said = await demo.firstText()
     expect(said.from).not.toBe((await api.auth.me.query()).personId)
     const { roles } = await api.duty.list.query()
-    expect(roles).toMatchObject(Array(3).fill({ people: [expect.any(String)], warnings: [] }))
+    expect(roles).toMatchObject(Array(5).fill({ people: [expect.any(String)], warnings: [] }))
     expect((await api.silences.list.query()).silences).toHaveLength(1)
     const events = await api.audit.search.query({ limit: 500 })
     expect(events.rows.filter((event) => !Number.isSafeInteger(event.at))).toEqual([])

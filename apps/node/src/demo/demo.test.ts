@@ -33,8 +33,8 @@ describe('the facility', () => {
   })
 
   it('would pass the border like what anybody types', () => {
-    for (const { name, displayName, role, kind } of people)
-      personAdd.parse({ name, displayName, role, kind, password: demoPassword })
+    for (const { name, displayName, role } of people)
+      personAdd.parse({ name, displayName, role, password: demoPassword })
     for (const { name, kind, topic, retentionDays } of channels)
       channelCreate.parse({ name, kind, topic, retentionDays })
     for (const group of groups) groupCreate.parse(group)

@@ -1,6 +1,6 @@
 /**
- * A node to look around in: an ordinary one, served as `holdfast serve` serves it, with the past of an invented harbour
- * in its data folder and simulated people who talk through the SDK.
+ * The demo: an ordinary node with the history of a fictional harbour in its data folder. Simulated people, pagers and equipment
+ * connect to it through its public interfaces.
  */
 import { existsSync } from 'node:fs'
 import { mkdir, readdir, rm } from 'node:fs/promises'
@@ -10,15 +10,23 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { acquireLock } from '@holdfast/db'
 import { type ServingNode, serveNode } from '../roles/serve-node.ts'
 import { fingerprint } from '../trust/certificates.ts'
+import { DemoBackup } from './backup.ts'
 import { Crowd } from './crowd.ts'
 import { DemoKeys } from './demo-keys.ts'
-import { people } from './facility.ts'
-import { deviceNames, fillDataFolder } from './fill.ts'
+import { electricians } from './duty-history.ts'
+import { guide, pagerOwners, people } from './facility.ts'
+import { deviceNames, fillDataFolder, upgradeDataFolder } from './fill.ts'
+import { Guide } from './guide.ts'
+import { SimulatedEquipment } from './simulated-equipment.ts'
+import { connectPager } from './simulated-pager.ts'
 import { SimulatedPerson } from './simulated-person.ts'
+import { Simulation, type Site } from './simulation.ts'
 import { seededRandom } from './wording.ts'
 
 /** Everybody's password is known, so nobody but this machine may sign in. */
 const host = '127.0.0.1'
+/** Overview warns when the newest copy is 48 hours old. */
+const backupEveryMs = [6 * 3_600_000, 6 * 3_600_000] as const
 
 export interface DemoOptions {
   dataDir: string
@@ -26,7 +34,7 @@ export interface DemoOptions {
   port: number
   /** Continues with what is in the folder instead of emptying it. */
   keep: boolean
-  /** Something that a simulated person could not do; the demo goes on. */
+  /** Receives each failure of the simulation; the demo continues. */
   onTrouble: (error: Error) => void
 }
 
@@ -37,28 +45,30 @@ export interface RunningDemo {
 }
 
 /**
- * Makes the data folder, serves it and lets the people in.
+ * Creates the data folder, serves it, backs it up and starts the simulation.
  * @throws HoldfastError `conflict` when the folder holds something else than a demo, LockedError when one runs on it, and
  *   what serveNode throws
  */
 export async function runDemo(options: DemoOptions): Promise<RunningDemo> {
   const dataDir = resolve(options.dataDir)
   const keys = await prepareFolder(dataDir, options.keep)
-  const node = await serveNode({ dataDir, port: options.port, host, logLevel: 'warn' })
+  const serve = () => serveNode({ dataDir, port: options.port, host, logLevel: 'warn' })
+  if (keys.secrets === undefined) {
+    // The node records its version when it serves, which enables the features that the upgrade uses.
+    await (await serve()).stop('the demo is being upgraded')
+    await upgradeDataFolder(dataDir, keys, options.onTrouble)
+  }
+  const node = await serve()
+  const running = new AsyncDisposableStack()
+  const stop = async (reason: string): Promise<void> => {
+    await running.disposeAsync()
+    await node.stop(reason)
+  }
   try {
-    const { crowd, close } = await gather(node, keys, options.onTrouble)
-    crowd.start()
-    return {
-      url: node.url,
-      caFingerprint: node.caFingerprint,
-      stop: async (reason) => {
-        await crowd.stop()
-        close()
-        await node.stop(reason)
-      },
-    }
+    await simulate(await siteOf(node, running), keys, { ...options, dataDir }, running)
+    return { url: node.url, caFingerprint: node.caFingerprint, stop }
   } catch (error) {
-    await node.stop('the demo could not start')
+    await stop('the demo could not start')
     throw error
   }
 }
@@ -79,39 +89,57 @@ async function prepareFolder(dataDir: string, keep: boolean): Promise<DemoKeys> 
   await mkdir(dataDir, { recursive: true, mode: 0o700 })
   const keys = await DemoKeys.create(dataDir, deviceNames)
   await fillDataFolder(dataDir, keys, Date.now())
-  await keys.markComplete()
   return keys
 }
 
-async function gather(
-  node: ServingNode,
-  keys: DemoKeys,
-  onTrouble: (error: Error) => void,
-): Promise<{ crowd: Crowd; close: () => void }> {
+async function siteOf(node: ServingNode, running: AsyncDisposableStack): Promise<Site> {
   const { url } = node
   const ca = await fetchUntrustedCa(url)
-  // What people do by eye: the fingerprint on the console says whether this is the CA of this node.
   if (fingerprint(ca).colons !== node.caFingerprint)
     throw new HoldfastError('internal', `The server at ${url} is not this node.`)
-  // The name that the list of a person's sessions shows.
+  // The list of a person's sessions shows the user agent.
   const trust = { ca, userAgent: 'Holdfast demo' }
-  const fetch = createNodeFetch(trust)
-  const random = seededRandom(Date.now())
-  const simulated = people.flatMap(({ name, device }) =>
+  return { url, trust, fetch: running.use(createNodeFetch(trust)) }
+}
+
+/** Resolves once the site is healthy: it has a backup, its pagers are connected and its equipment has reported. */
+async function simulate(
+  site: Site,
+  keys: DemoKeys,
+  { dataDir, onTrouble }: DemoOptions,
+  running: AsyncDisposableStack,
+): Promise<void> {
+  const { secrets = {} } = keys
+  const simulation = new Simulation(seededRandom(Date.now()), onTrouble)
+  const { random } = simulation
+  const crew = people.flatMap(({ name, device }) =>
     device === null
       ? []
-      : [
-          new SimulatedPerson({
-            url,
-            trust,
-            fetch,
-            name,
-            deviceName: device.name,
-            deviceKey: keys.of(device.name),
-            random,
-          }),
-        ],
+      : new SimulatedPerson({
+          ...site,
+          name,
+          deviceName: device.name,
+          deviceKey: keys.of(device.name),
+          random,
+        }),
   )
-  const crowd = new Crowd({ url, fetch, people: simulated, random, onTrouble })
-  return { crowd, close: () => fetch[Symbol.dispose]() }
+  const technicians = crew.filter(({ name }) => electricians.includes(name))
+  const equipment = new SimulatedEquipment(site, simulation, secrets)
+  const technician = crew.find(({ name }) => name === 'anil')
+  const bot = new Guide({ site, simulation, equipment, technician, token: secrets[guide.name] ?? '' })
+  const backup = new DemoBackup(site, dataDir)
+  running.defer(async () => {
+    bot.stop()
+    await simulation.stop()
+    await Promise.allSettled(crew.map((person) => person.signOut()))
+  })
+  const pagers = pagerOwners.flatMap((user) => {
+    const password = secrets[user]
+    return password === undefined ? [] : () => connectPager(site, simulation, { user, password })
+  })
+  const tasks = [() => backup.create(), () => equipment.start(technicians), () => bot.start(), ...pagers]
+  await Promise.all(tasks.map((task) => simulation.attempt(task)))
+  simulation.every(backupEveryMs, () => backup.create())
+  // The technicians arrive first, because a visitor may trigger the alarm at once.
+  new Crowd({ site, simulation, people: [...new Set([...technicians, ...crew])] }).start()
 }

@@ -1,12 +1,12 @@
-/** The demo's duty roles, follow-through and maintenance silence. */
-import { planFromTemplate } from '@holdfast/api/client/duty-plan/templates'
+/** The demo's duty roles, follow-through and maintenance. */
+import { planFromTemplate, type TemplateName } from '@holdfast/api/client/duty-plan/templates'
 import { type DutyShift, weekdays } from '@holdfast/api/contract/duty'
 import { newId } from '../platform/random.ts'
 import { CellNames } from '../services/alarms/duty/cell-names.ts'
 import { newAlarmSender } from '../state/alarm-policy.ts'
 import { demandRole } from '../state/duty/admit.ts'
 import { handleOf } from '../state/duty/roles.ts'
-import { type Operation, operationText } from '../state/operations/codec.ts'
+import { equipmentChannel, trialChannel, weatherChannel, weatherMast } from './equipment.ts'
 import { ownerName } from './facility.ts'
 import type { History, Step } from './history.ts'
 import { dayMs } from './talk-history.ts'
@@ -24,25 +24,32 @@ const daily = (from: string, to: string, people: string[], everyDays?: number): 
   ...(everyDays && { rotation: { startsOn: monday, everyDays } }),
 })
 
+export const electricians = ['anil', 'elin']
+
 interface DemoRole {
   name: string
   channel: string
   shifts?: DutyShift[]
-  /** They follow the continental pattern. */
-  crews?: string[]
+  /** Four crews that follow a standard pattern of several weeks. */
+  roster?: { template: TemplateName; crews: string[] }
 }
 
-/** The plans have no gaps and name only simulated people, so that they raise no alert. */
-const roles: Record<'electrician' | 'watch' | 'pilot', DemoRole> = {
+/** The plans have no gaps and name only people who can be rung, so that they raise no alert. */
+const roles: Record<'electrician' | 'watch' | 'pilot' | 'yard', DemoRole> = {
   electrician: {
     name: 'Duty electrician',
     channel: 'maintenance',
-    shifts: [daily('07:00', '07:00', ['anil', 'elin'], 7)],
+    shifts: [daily('07:00', '07:00', electricians, 7)],
   },
   watch: {
     name: 'Watch officer',
     channel: 'traffic',
-    crews: ['sigrid', 'jonas', 'rashid', 'lucia'],
+    roster: { template: 'continental', crews: ['sigrid', 'jonas', 'rashid', 'maeve'] },
+  },
+  yard: {
+    name: 'Yard supervisor',
+    channel: 'cranes-and-yard',
+    roster: { template: '2-2-3', crews: ['ivan', 'joseph', 'lucia', 'anil'] },
   },
   pilot: {
     name: 'Duty pilot',
@@ -52,44 +59,60 @@ const roles: Record<'electrician' | 'watch' | 'pilot', DemoRole> = {
 }
 const reliefPilot = 'oksana'
 
-export const dutyHolders: ReadonlySet<string> = new Set([
-  ...Object.values(roles).flatMap(({ shifts = [], crews = [] }) => [
-    ...crews,
-    ...shifts.flatMap(({ people }) => people),
-  ]),
-  reliefPilot,
-])
+/** The visitor is always on duty for the alarm that they trigger. */
+const manager: DemoRole = {
+  name: 'Duty manager',
+  channel: trialChannel,
+  shifts: [daily('00:00', '00:00', [ownerName])],
+}
 
-export const dutySteps = (now: number): Step[] => [
-  { at: now - 12 * dayMs, apply: createRoles },
-  { at: now - 11 * dayMs, apply: setFollowThrough },
-  { at: now - 5 * hourMs, apply: addOverride },
-  ...maintenanceSteps(now - 50 * minuteMs),
+/** Each alarm rings only its duty role at first, so the visitor hears no alarm but their own. */
+export const ringFirstSteps = (at: number): Step[] => [
+  { at, apply: (history) => createRole(history, manager) },
+  {
+    at,
+    apply: (history) =>
+      history.control('alarmPolicy.set', ownerName, {
+        channel: history.channel(equipmentChannel).id,
+        ringFirst: [demandRole(history.core.directory, roles.electrician.name).id],
+        newSender: newAlarmSender(history.core.directory, newId('p', at)),
+      }),
+  },
 ]
 
-async function createRoles(history: History): Promise<void> {
+export const dutySteps = (now: number): Step[] => [
+  ...Object.values(roles).map((role) => ({
+    at: now - 12 * dayMs,
+    apply: (history: History) => createRole(history, role),
+  })),
+  ...ringFirstSteps(now - 12 * dayMs),
+  { at: now - 11 * dayMs, apply: setFollowThrough },
+  { at: now - 5 * hourMs, apply: addOverride },
+  ...maintenanceSteps(now - 3 * hourMs),
+]
+
+async function createRole(history: History, { name, channel, shifts = [], roster }: DemoRole): Promise<void> {
   const { directory } = history.core
-  for (const { name, channel, shifts = [], crews } of Object.values(roles)) {
-    const id = newId('dr', history.clock.now())
-    const role = { id, name, handle: handleOf(name), channel: history.channel(channel).id, timeZone }
-    await history.control('duty.create', ownerName, { ...role, ringFirst: true })
-    const planned = shifts.map((shift) => ({
-      ...shift,
-      people: shift.people.map((each) => history.person(each).id),
-    }))
-    const cycle =
-      crews &&
-      new CellNames(directory, demandRole(directory, id)).read(planFromTemplate('continental', crews, monday))
-        .cycle
-    await history.control(cycle ? 'duty.updateCycle' : 'duty.update', ownerName, {
-      role: id,
-      changes: cycle ? { cycle } : { shifts: planned },
-    })
-    // The node fills in the calendar's past from the end of this record.
-    const [from, until] = [history.clock.now(), history.clock.now()]
-    const current = { name, from, until, people: [], source: 'plan' as const }
-    await history.control('duty.record', ownerName, { role: id, version: 0, ended: [], current })
-  }
+  const id = newId('dr', history.clock.now())
+  const role = { id, name, handle: handleOf(name), channel: history.channel(channel).id, timeZone }
+  await history.control('duty.create', ownerName, { ...role, ringFirst: true })
+  const planned = shifts.map((shift) => ({
+    ...shift,
+    people: shift.people.map((each) => history.person(each).id),
+  }))
+  const cycle =
+    roster &&
+    new CellNames(directory, demandRole(directory, id)).read(
+      planFromTemplate(roster.template, roster.crews, monday),
+    ).cycle
+  await history.control(cycle ? 'duty.updateCycle' : 'duty.update', ownerName, {
+    role: id,
+    changes: cycle ? { cycle } : { shifts: planned },
+  })
+  // The node fills in the calendar's past from the end of this record.
+  const [from, until] = [history.clock.now(), history.clock.now()]
+  const current = { name, from, until, people: [], source: 'plan' as const }
+  await history.control('duty.record', ownerName, { role: id, version: 0, ended: [], current })
 }
 
 function setFollowThrough(history: History): Promise<unknown> {
@@ -116,27 +139,19 @@ function addOverride(history: History): Promise<unknown> {
   })
 }
 
-/** Only 1 key is silenced, so that the mast's weather reports stay unmarked. */
+/** Only one key is in maintenance, so that the mast's weather reports stay unmarked. */
 function maintenanceSteps(at: number): Step[] {
-  const [source, key] = ['weather-mast', 'fog-sensor']
+  const [source, key] = [weatherMast.name, 'fog-sensor']
   const reason = 'The fog sensor is at the workshop for calibration'
-  const perform = (history: History, author: string, fields: Pick<Operation, 'name' | 'body' | 'data'>) =>
-    history.core.proposer.proposeEncoded(
-      operationText({
-        channelNo: history.channel('weather-and-tide').no,
-        personNo: history.person(author).no,
-        clientId: key,
-        target: null,
-        priority: 0,
-        ...fields,
-      }),
-    )
   const silence: Step['apply'] = (history) => {
     const data = { source: history.person(source).id, key, forMs: 3 * dayMs, reason }
-    return perform(history, ownerName, { name: 'silence', body: '', data })
+    return history.perform(history.channel(weatherChannel).id, ownerName, { name: 'silence', data })
   }
   const fault: Step['apply'] = (history) =>
-    perform(history, source, { name: 'send', body: 'Fog sensor: no signal.', data: { alarmKey: key } })
+    history.perform(history.channel(weatherChannel).id, source, {
+      body: 'Fog sensor: no signal.',
+      data: { alarmKey: key },
+    })
   return [
     { at, apply: silence },
     { at: at + 10 * minuteMs, apply: fault },

@@ -1,7 +1,7 @@
 /** The invented facility of the demo: a harbour with an international crew. Nothing here exists. */
 import type { ChannelKind } from '@holdfast/api/contract/names'
 import type { Role } from '@holdfast/api/contract/policy'
-import { equipment, equipmentChannel } from './equipment.ts'
+import { equipmentChannel, trialChannel, weatherChannel } from './equipment.ts'
 
 export const facilityName = 'Port of Kaldvik'
 export const nodeName = 'kaldvik-1'
@@ -10,15 +10,16 @@ export const ownerName = 'ingrid'
 /** Everybody's password. It stands in the sources, so the demo listens on loopback only. */
 export const demoPassword = 'pilot-boat-at-dawn'
 
+/** The program that triggers the visitor's alarm. */
+export const guide = { name: 'demo-guide', displayName: 'Demo guide', channel: trialChannel }
+export const triggerEmoji = '🔔'
+
 export interface DemoPerson {
   name: string
   displayName: string
   role: Role
-  kind: 'person' | 'service'
   groups: readonly string[]
-  /** Connects and talks while the demo runs. */
-  live: boolean
-  /** The enrolled device; only people with one are live. */
+  /** The enrolled device. People with one connect and talk while the demo runs. */
   device: DemoDevice | null
 }
 
@@ -122,37 +123,13 @@ const rows: readonly Row[] = [
   ['viktor', 'Viktor Hansen', 'member', 'gate-and-customs'],
 ]
 
-export const people: readonly DemoPerson[] = [
-  ...rows.map(([name, displayName, role, group, device]) => ({
-    name,
-    displayName,
-    role,
-    kind: 'person' as const,
-    groups: group === '' ? [] : [group],
-    live: device !== undefined,
-    device: device === undefined ? null : parseDevice(device),
-  })),
-  ...equipment.map(
-    ({ name, displayName }): DemoPerson => ({
-      name,
-      displayName,
-      role: 'member',
-      kind: 'service',
-      groups: [],
-      live: false,
-      device: null,
-    }),
-  ),
-  {
-    name: 'weather-mast',
-    displayName: 'Weather mast, north mole',
-    role: 'member',
-    kind: 'service',
-    groups: [],
-    live: true,
-    device: parseDevice('Weather mast|Linux 6.12, ARM|North mole|sensor'),
-  },
-]
+export const people: readonly DemoPerson[] = rows.map(([name, displayName, role, group, device]) => ({
+  name,
+  displayName,
+  role,
+  groups: group === '' ? [] : [group],
+  device: device === undefined ? null : parseDevice(device),
+}))
 
 function parseDevice(text: string): DemoDevice {
   const [name = '', platform = '', site = '', tags = ''] = text.split('|')
@@ -302,16 +279,25 @@ export const channels: readonly DemoChannel[] = [
     kind: 'group',
     topic: 'Faults of reefers, cranes, gates and pumps',
     groups: ['technical'],
-    members: equipment.map(({ name }) => name),
+    members: [],
     by: 'ingrid',
     weight: 0,
   },
   {
-    name: 'weather-and-tide',
+    name: trialChannel,
     kind: 'open',
-    topic: 'Wind, swell and tide from the north mole, every half hour',
+    topic: 'Trigger an alarm, take it and trace it',
+    groups: [],
+    members: ['anil', 'sigrid', 'jonas'],
+    by: 'ingrid',
+    weight: 0,
+  },
+  {
+    name: weatherChannel,
+    kind: 'open',
+    topic: 'Wind, swell and tide from the north mole',
     groups: ['pilots', 'tug-crews', 'traffic-centre'],
-    members: ['weather-mast', 'ivan'],
+    members: ['ivan'],
     by: 'ingrid',
     retentionDays: 14,
     weight: 0,
@@ -345,6 +331,21 @@ export const channels: readonly DemoChannel[] = [
     weight: 2,
   },
 ]
+
+/** The channels that raise alarms or receive their escalations. */
+const alarmChannels = [equipmentChannel, trialChannel, 'maintenance', 'traffic']
+
+/** Every member of an alarm channel carries a pager. */
+export const pagerOwners: readonly string[] = people
+  .filter(({ name, groups }) =>
+    channels.some(
+      (channel) =>
+        alarmChannels.includes(channel.name) &&
+        ([channel.by, ...channel.members].includes(name) ||
+          groups.some((each) => channel.groups.includes(each))),
+    ),
+  )
+  .map(({ name }) => name)
 
 /** Pairs who talk in a direct channel. */
 export const directs: readonly (readonly [string, string])[] = [

@@ -8,16 +8,35 @@ import { NodeValues } from '../data/node-values.ts'
 import { createLogger } from '../platform/logger.ts'
 import { version } from '../platform/version.ts'
 import { workOffline } from '../roles/offline.ts'
+import { Files } from '../services/files/files.ts'
 import { SetupService } from '../services/identity/auth/setup.ts'
 import { NodeSettingsFile } from '../services/operations/settings/node-settings.ts'
 import type { PublicJwk } from '../trust/dpop.ts'
 import { alarmHistorySteps } from './alarm-history.ts'
 import type { DemoKeys } from './demo-keys.ts'
-import { dutySteps } from './duty-history.ts'
-import { demoPassword, facilityName, nodeName, otherDevices, ownerName, people } from './facility.ts'
-import { heartbeatStep } from './heartbeat.ts'
+import { dutySteps, ringFirstSteps } from './duty-history.ts'
+import { equipmentChannel, trialChannel } from './equipment.ts'
+import {
+  channels,
+  demoPassword,
+  facilityName,
+  nodeName,
+  otherDevices,
+  ownerName,
+  people,
+} from './facility.ts'
 import { History, HistoryClock } from './history.ts'
-import { deviceSteps, directName, foundingSteps, loginSteps, placeIn, staffSteps } from './people-history.ts'
+import {
+  deviceSteps,
+  directName,
+  foundingSteps,
+  loginSteps,
+  makeChannel,
+  placeIn,
+  staffSteps,
+} from './people-history.ts'
+import { sceneSteps, scenesMs } from './scenes.ts'
+import { connectionSteps, type Secrets } from './site-history.ts'
 import { dayMs, historyDays, type Place, talkSteps } from './talk-history.ts'
 import { between, type Random, seededRandom } from './wording.ts'
 
@@ -33,6 +52,7 @@ export const deviceNames: readonly string[] = [
 export async function fillDataFolder(dataDir: string, keys: DemoKeys, now: number): Promise<void> {
   const startAt = now - (historyDays + 1) * dayMs
   const clock = new HistoryClock(startAt)
+  const secrets: Secrets = {}
   const folder = await openDataFolder({ dataDir, facility: facilityName, nodeName, publicNames: [], clock })
   await workOffline(folder, { logger: createLogger({ level: 'error' }), clock }, async (core) => {
     const { directory, proposer, passwords, setupCode } = core
@@ -53,15 +73,57 @@ export async function fillDataFolder(dataDir: string, keys: DemoKeys, now: numbe
       staticPeers: [],
     }
     await new NodeSettingsFile(new NodeValues(folder.nodeDb, clock)).change({ discovery })
-    await writeHistory(core, clock, { keys, now, startAt })
+    await withFiles(core, (files) => writeHistory(core, clock, { keys, files, secrets, now, startAt }))
   })
+  await keys.markComplete(secrets)
+}
+
+/** Adds the equipment, the pagers, the trial alarm and the latest conversations to the folder of an earlier release's demo. */
+export async function upgradeDataFolder(
+  dataDir: string,
+  keys: DemoKeys,
+  onTrouble: (error: Error) => void,
+): Promise<void> {
+  const now = Date.now()
+  const clock = new HistoryClock(now)
+  const secrets: Secrets = {}
+  const folder = await openDataFolder({ dataDir, facility: facilityName, nodeName, publicNames: [], clock })
+  await workOffline(folder, { logger: createLogger({ level: 'error' }), clock }, (core) =>
+    withFiles(core, (files) => {
+      const existing = new Set([...core.directory.channels.values()].map(({ name }) => name))
+      const steps = [
+        ...channels
+          .filter(({ name }) => [equipmentChannel, trialChannel].includes(name) && !existing.has(name))
+          .map((channel) => ({
+            at: now,
+            apply: (history: History) => makeChannel(history, channel, new Map()),
+          })),
+        ...connectionSteps(now, secrets),
+        ...ringFirstSteps(now),
+        ...sceneSteps(now, files).map((step) => ({ ...step, at: now })),
+      ]
+      // A visitor may have removed a person or channel that a step needs.
+      return new History(core, clock).apply(steps, onTrouble)
+    }),
+  )
+  await keys.markComplete(secrets)
+}
+
+async function withFiles(core: Authority, work: (files: Files) => Promise<void>): Promise<void> {
+  const files = new Files({ core, config: { clamdSocket: null, services: ['files'] }, leads: () => true })
+  try {
+    await work(files)
+  } finally {
+    await files.stop()
+  }
 }
 
 async function writeHistory(
   core: Authority,
   clock: HistoryClock,
-  { keys, now, startAt }: { keys: DemoKeys; now: number; startAt: number },
+  options: { keys: DemoKeys; files: Files; secrets: Secrets; now: number; startAt: number },
 ): Promise<void> {
+  const { keys, files, secrets, now, startAt } = options
   const random = seededRandom(seed)
   const history = new History(core, clock)
   const places = new Map<string, Place>()
@@ -76,38 +138,39 @@ async function writeHistory(
     ...deviceSteps({ startAt, now, random, identityOf }),
     ...staffSteps({ startAt, places, passwordHash }),
     ...alarmHistorySteps(now),
-    heartbeatStep(now - minuteMs),
+    ...connectionSteps(startAt + dayMs / 4, secrets),
     ...loginSteps({ now, random }),
     ...talkSteps({
-      now,
+      now: now - scenesMs,
       random,
       placeOf: (name) => placeIn(places, name),
       directPlaceOf: (a, b) => placeIn(places, directName(a, b)),
     }),
     ...dutySteps(now),
+    ...sceneSteps(now, files),
   ])
   clock.at = now - minuteMs / 2
   await markWhatWasRead(history, random)
   await rememberSigns(history, random, now)
 }
 
-/** How much the owner has not read, by channel; of all others she has read everything. */
+/** The owner's unread entries by channel. She has read all other channels. */
 const ownerUnread: Readonly<Record<string, number>> = {
-  traffic: 14,
-  'cranes-and-yard': 6,
+  traffic: 1,
+  'cranes-and-yard': 2,
   'mess-room': 3,
-  'safety-alerts': 1,
-  'weather-and-tide': 9,
+  [trialChannel]: 2,
 }
 
 async function markWhatWasRead(history: History, random: Random): Promise<void> {
   const { directory } = history.core
+  const unreadDirect = await history.direct('sigrid', ownerName)
   for (const channel of directory.channels.values()) {
     const rows = [...channel.members.keys()].map((personNo): [number, number, number, number] => {
       const person = directory.peopleByNo.get(personNo)
       const behind =
         person?.name === ownerName
-          ? (ownerUnread[channel.name ?? ''] ?? 0)
+          ? (ownerUnread[channel.name ?? ''] ?? Number(channel.id === unreadDirect))
           : random() < 0.6
             ? 0
             : between(random, 1, 40)
@@ -127,7 +190,9 @@ async function rememberSigns(history: History, random: Random, now: number): Pro
     const kind = random()
     return kind < 0.5 ? between(random, 2, 90) * minuteMs : between(random, 2, 60) * 60 * minuteMs
   }
-  const seenPeople = [...directory.people.values()].filter((person) => person.name !== 'bram')
+  const seenPeople = [...directory.people.values()].filter(
+    ({ name, kind }) => kind === 'person' && name !== 'bram',
+  )
   const seenDevices = [...directory.devices.values()].filter((device) => device.status !== 'pending')
   await history.seen(
     seenPeople.map((person) => [person.id, now - (person.name === 'viktor' ? 11 * dayMs : ago())]),

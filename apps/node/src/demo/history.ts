@@ -2,12 +2,15 @@ import type { Priority } from '@holdfast/api/contract/names'
 import { priorities } from '@holdfast/api/contract/names'
 import type { Authority } from '../data/authority.ts'
 import type { MachineClock } from '../platform/clock.ts'
+import { newId } from '../platform/random.ts'
+import { withMessageData } from '../services/messaging/messages/message-data.ts'
 import type { Stored } from '../state/apply/entries.ts'
 import { type Actor, type Command, commandTypes } from '../state/commands.ts'
 import { firstReadable } from '../state/conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../state/directory.ts'
 import type { ControlName, ControlPayload } from '../state/handlers.ts'
 import type { MarkRow } from '../state/mark-row.ts'
+import { type Operation, operationText } from '../state/operations/codec.ts'
 
 /** A clock that stands where it is put: the log takes the times of its batches from it. */
 export class HistoryClock implements MachineClock {
@@ -50,11 +53,17 @@ export class History {
     this.clock = clock
   }
 
-  async apply(steps: readonly Step[]): Promise<void> {
+  /** @param onError receives the failure of a step, which otherwise ends the history */
+  async apply(steps: readonly Step[], onError?: (error: Error) => void): Promise<void> {
     for (const step of [...steps].sort((a, b) => a.at - b.at)) {
       if (!Number.isSafeInteger(step.at)) throw new Error(`The demo step time ${step.at} is not an integer.`)
       this.clock.at = step.at
-      await step.apply(this)
+      try {
+        await step.apply(this)
+      } catch (error) {
+        if (onError === undefined) throw error
+        onError(error as Error)
+      }
     }
   }
 
@@ -100,6 +109,34 @@ export class History {
     const seq = typeof value === 'number' ? value : (value as Stored).seq
     this.lastOwn.set(`${channelId} ${from}`, seq)
     return seq
+  }
+
+  /** Performs any operation, by default a message, and resolves with the sequence of its entry. */
+  async perform(channelId: string, author: string, fields: Partial<Operation>): Promise<number> {
+    const operation = withMessageData(this.core.directory, {
+      name: 'send',
+      channelNo: this.channelById(channelId).no,
+      personNo: this.person(author).no,
+      clientId: newId('m', this.clock.now()),
+      target: null,
+      body: '',
+      priority: 0,
+      ...fields,
+    })
+    await this.core.proposer.proposeEncoded(operationText(operation))
+    const { head } = this.channelById(channelId)
+    this.lastOwn.set(`${channelId} ${author}`, head)
+    return head
+  }
+
+  /** Resolves with the ID of the two people's direct conversation, which is created if necessary. */
+  async direct(a: string, b: string): Promise<string> {
+    const id = await this.control('channel.direct', a, {
+      id: newId('c', this.clock.now()),
+      people: [this.person(a).id, this.person(b).id],
+      retentionDays: null,
+    })
+    return id as string
   }
 
   /** Sequence of the person's newest message in the channel; 0 without one. */

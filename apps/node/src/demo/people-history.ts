@@ -36,7 +36,7 @@ export function foundingSteps(options: {
     at += 40_000
     steps.push({ at, apply })
   }
-  for (const { name, displayName, role, kind } of people) {
+  for (const { name, displayName, role } of people) {
     if (name === ownerName) continue
     next((history) =>
       history.control('person.add', ownerName, {
@@ -45,7 +45,7 @@ export function foundingSteps(options: {
         displayName,
         // Luís is promoted later.
         role: name === 'luis' ? 'member' : role,
-        kind,
+        kind: 'person',
         passwordHash,
         mustChange: false,
       }),
@@ -63,12 +63,7 @@ export function foundingSteps(options: {
   for (const channel of channels) next((history) => makeChannel(history, channel, places))
   for (const [a, b] of directs)
     next(async (history) => {
-      const id = await history.control('channel.direct', a, {
-        id: newId('c', history.clock.now()),
-        people: [history.person(a).id, history.person(b).id],
-        retentionDays: null,
-      })
-      placeIn(places, directName(a, b)).id = id as string
+      placeIn(places, directName(a, b)).id = await history.direct(a, b)
     })
   return steps
 }
@@ -82,7 +77,7 @@ export function placeIn(places: Map<string, Place>, name: string): Place {
   return place
 }
 
-async function makeChannel(
+export async function makeChannel(
   history: History,
   channel: (typeof channels)[number],
   places: Map<string, Place>,
@@ -253,8 +248,8 @@ const userAgents = [
 export function loginSteps(options: { now: number; random: Random }): Step[] {
   const { now, random } = options
   const steps: Step[] = []
-  for (const { name, kind } of people) {
-    if (kind === 'service' || name === 'viktor') continue
+  for (const { name } of people) {
+    if (name === 'viktor') continue
     for (let day = loginDays; day > 0; day--) {
       if (random() < 0.4) continue
       const at = new Date(now - day * dayMs).setHours(6, 0, 0, 0) + between(random, 0, 6 * hourMs)

@@ -126,6 +126,16 @@ export class SimulatedPerson {
     }
   }
 
+  /** Acknowledges the alarm if it rings this person as the holder of a duty role. */
+  async takeIfOnDuty(channel: string, seq: number): Promise<void> {
+    const { url, deviceKey, fetch } = this.o
+    const { client, token } = this
+    if (client?.person == null || token === null) return
+    const { alarms } = await createApi({ urls: [url], token, deviceKey, fetch }).alarms.list.query({})
+    const alarm = alarms.find((each) => each.channel === channel && each.seq === seq)
+    if (alarm?.mine === 'waiting' && !alarm.standby) await client.perform({ t: 'acknowledge', channel, seq })
+  }
+
   /** One look at the channel after a while serves for all that has come until then. */
   private readSoon(channelId: string): void {
     if (this.readers.has(channelId)) return

@@ -1,5 +1,6 @@
 /** What was said in the past weeks, as steps of the history. */
 import { type Conversation, directTalk, talk } from './conversations.ts'
+import { weatherChannel, weatherMast } from './equipment.ts'
 import { channels, type DemoChannel, directs, ownerName, people } from './facility.ts'
 import type { Step } from './history.ts'
 import { between, misspelt, pick, type Random, spoken, weatherReport } from './wording.ts'
@@ -36,8 +37,8 @@ export function speakersOf(channel: DemoChannel): string[] {
     .filter((person) => person.groups.some((group) => channel.groups.includes(group)))
     .map((person) => person.name)
   const all = new Set([channel.by, ...inGroups, ...channel.members])
-  // Viktor has left the port, and the mast reports only.
-  for (const silent of ['viktor', 'weather-mast']) all.delete(silent)
+  // Viktor has left the port.
+  all.delete('viktor')
   return [...all]
 }
 
@@ -81,7 +82,7 @@ export function talkSteps(options: {
   for (let at = now - weatherDays * dayMs; at < now - minuteMs; at += weatherEveryMs)
     steps.push({
       at,
-      apply: (history) => history.send(placeOf('weather-and-tide').id, 'weather-mast', weatherReport(at)),
+      apply: (history) => history.send(placeOf(weatherChannel).id, weatherMast.name, weatherReport(at)),
     })
   return steps
 }

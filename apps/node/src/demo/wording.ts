@@ -113,13 +113,16 @@ export function misspelt(text: string): string {
   return text.replace(longest, characters.join(''))
 }
 
+/** The water level above chart datum. The principal lunar semidiurnal tide has a period of 12.42 hours. */
+export const tideMetres = (atMs: number): number =>
+  1.6 + 1.2 * Math.sin((2 * Math.PI * atMs) / (12.42 * 3_600_000))
+
 /** What the weather mast reports: smooth over the hours, so that neighbouring reports agree. */
 export function weatherReport(atMs: number): string {
   const hours = atMs / 3_600_000
   const wind = 8 + 5 * Math.sin(hours / 9) + 2 * Math.sin(hours / 2.3)
   const gust = wind * 1.35
-  // The principal lunar semidiurnal tide has a period of 12.42 hours.
-  const tide = 1.6 + 1.2 * Math.sin((2 * Math.PI * hours) / 12.42)
+  const tide = tideMetres(atMs)
   const from = pick(() => Math.abs(Math.sin(hours / 31)), ['NW', 'WNW', 'W', 'WSW', 'SW'])
   return `Wind ${from} ${wind.toFixed(1)} m/s, gusts ${gust.toFixed(1)} · tide ${tide.toFixed(2)} m · swell ${(wind / 9).toFixed(1)} m · ${(4 + 3 * Math.sin(hours / 13)).toFixed(1)} °C`
 }

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path'
 import { Command } from 'commander'
 import { configSchema } from '../../config/config.ts'
 import { integer } from '../arguments.ts'
@@ -24,14 +25,17 @@ export function demoCommand(): Command {
     .option('--json', 'print one JSON value with the address and credentials')
     .addHelpText(
       'after',
-      '\nThe harbour, its people and their messages are fictional. All users have the same password, so the demo listens on\nthis machine only and is not announced on the network. SIGINT or SIGTERM stops it.',
+      '\nThe harbour, its people and their messages are fictional. All users have the same password, so the demo listens on\nthis machine only and is not announced on the network. SIGINT or SIGTERM stops it.\n\nAt each start, the demo creates a backup and downloads it to safe/ in its data folder, beside the recovery kit with the\nbackup key. The node counts that download as a copy off the machine, but it stays on this computer and protects nothing.',
     )
     .action(demo)
 }
 
 async function demo(flags: DemoFlags): Promise<void> {
   const { runDemo } = await import('../../demo/demo.ts')
-  const { demoPassword, facilityName, ownerName } = await import('../../demo/facility.ts')
+  const { demoPassword, facilityName, guide, ownerName, triggerEmoji } = await import(
+    '../../demo/facility.ts'
+  )
+  const { recoveryKitPath } = await import('../../demo/backup.ts')
   const running = await runDemo({
     dataDir: flags.data,
     port: flags.port,
@@ -39,8 +43,16 @@ async function demo(flags: DemoFlags): Promise<void> {
     onTrouble: (error) => note(`demo: ${error.message}`),
   })
   const { url, caFingerprint } = running
+  const recoveryKit = recoveryKitPath(resolve(flags.data))
   if (flags.json)
-    printJson({ url, caFingerprint, facility: facilityName, name: ownerName, password: demoPassword })
+    printJson({
+      url,
+      caFingerprint,
+      facility: facilityName,
+      name: ownerName,
+      password: demoPassword,
+      recoveryKit,
+    })
   else
     print(
       [
@@ -49,7 +61,15 @@ async function demo(flags: DemoFlags): Promise<void> {
         `  Password        ${demoPassword}   (the same for all users)`,
         `  CA fingerprint  ${caFingerprint}`,
         `  Data folder     ${flags.data}, emptied at each start without --keep`,
-        '  Press Ctrl-C to stop. All data is fictional; do not enter real data.',
+        `  Recovery kit    ${recoveryKit}`,
+        '                  Test the backup with its key under Backups. The backup’s copy stays on this computer.',
+        '',
+        'Try an alarm:',
+        `  1. Open Messages > ${guide.channel}, and select ${triggerEmoji} or write "alarm".`,
+        '  2. Select Acknowledge when it rings.',
+        '  3. Select Timeline on the alarm to see its rule and who was rung.',
+        '',
+        'Press Ctrl-C to stop. All data is fictional; do not enter real data.',
       ].join('\n'),
     )
   await stopped(running.stop)
