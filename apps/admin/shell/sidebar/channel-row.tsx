@@ -2,6 +2,7 @@
 import type { ChannelState, LastMessage } from '@holdfast/api/contract/frames'
 import { previewText } from '@holdfast/api/contract/preview-text'
 import { plural, t } from '@lingui/core/macro'
+import { UserIcon } from '@patternfly/react-icons/dist/esm/icons/user-icon'
 import { memo, useId } from 'react'
 import { StatusMark } from '../../features/identity/profile/status-mark.tsx'
 import { MentionBadge } from '../../features/messaging/mentions/mention-counts.tsx'
@@ -57,6 +58,7 @@ export const ChannelRow = memo(function ChannelRow({
       <UnreadThreadsBadge channel={id} className={css.count} />
       {unread !== null && (
         <span className={css.count} data-tone={isDirect && !isMuted ? 'direct' : undefined}>
+          {isDirect && <UserIcon />}
           {unread}
           <span className="pf-v6-screen-reader">
             {' '}
