@@ -188,6 +188,20 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
   await expect(rows('History').first()).toContainText(/^Ended.*Pump still failed.*Taken by.*All-clear at/)
   await tab('Active 0').click()
 
+  await test.step('a row is red only while its alarm rings, and Mark all as read does not answer it', async () => {
+    const row = page.locator(`button[data-channel="${channel.id}"]`)
+    await expect(row).not.toContainText('Urgent')
+    await post('Boiler too hot', { ack, priority: 'urgent', alarmKey: 'boiler' })
+    await expect(row).toContainText('Urgent')
+    await page.keyboard.press('Shift+Escape')
+    await expect(row).not.toContainText('unread')
+    await expect(row).toContainText('Urgent')
+    await post('Boiler normal', { alarmKey: 'boiler', allClear: true })
+    await expect(row).not.toContainText('Urgent')
+    await banner(page).getByRole('button', acknowledge).press('Enter')
+    await expect(banner(page)).toHaveCount(0)
+  })
+
   await test.step('a normal alarm rings in a muted channel, and a member shelves it', async () => {
     const { token } = await asOwner(node, (call) =>
       call<{ token: string }>('tokens.create', {
