@@ -6,14 +6,12 @@
 import type { Entry } from '@holdfast/api/contract/frames'
 import { isChange } from '@holdfast/api/contract/protocol'
 import { withReaction } from '@holdfast/api/contract/reactions'
-import { withDistantReply } from './reply-counts.ts'
+import { isThreadOnly, withDistantReply, withoutChangedReply } from './reply-counts.ts'
 
 /** Timeline rows kept in the window. Beyond it, the far end is dropped, and fetched again when the user scrolls there. */
 export const windowRowsMax = 300
 /** Including the entries without a row: changes and thread-only replies. */
 export const windowEntriesMax = 1500
-
-export const isThreadOnly = ({ kind, data }: Entry): boolean => kind === 'text' && data?.threadOnly === true
 
 /** Whether the channel's timeline shows the entry. */
 export const hasRow = (entry: Entry): boolean => !isChange(entry.kind) && !isThreadOnly(entry)
@@ -128,7 +126,9 @@ export function extend(state: Conversation, page: EntryPage, side: 'older' | 'ne
 export function receive(state: Conversation, entry: Entry): Conversation {
   const last = state.entries.at(-1)
   const contiguous = last === undefined ? state.head + 1 >= entry.seq : entry.seq === last.seq + 1
-  const revised = isChange(entry.kind) ? state.entries.map((known) => revise(known, entry)) : state.entries
+  const revised = isChange(entry.kind)
+    ? withoutChangedReply(state.entries, entry).map((known) => revise(known, entry))
+    : state.entries
   const entries = contiguous ? limited([...revised, entry], 'newer') : withDistantReply(revised, entry)
   return {
     ...state,

@@ -1,9 +1,24 @@
-/** Keeps "3 replies" current. A page states the count at the time of reading; later replies are counted from the window. */
+/**
+ * Keeps "3 replies" current. It counts only thread-only replies, because the channel shows the others itself.
+ * A page states the count at the time of reading; later replies are counted from the window.
+ */
 import { actsOn } from '@holdfast/api/client/queued'
 import { queuedReplies } from '@holdfast/api/client/threads'
 import type { Entry, ThreadSummary } from '@holdfast/api/contract/frames'
 
 type Queue = Parameters<typeof queuedReplies>[0]
+type ReplyCount = NonNullable<ThreadSummary['threadOnly']>
+
+export const isThreadOnly = ({ kind, data }: Pick<Entry, 'kind' | 'data'>): boolean =>
+  kind === 'text' && data?.threadOnly === true
+
+/** The channel shows a reply to a queued message, because a queued root has no link to its thread. */
+export const isQueuedInThread = (message: Queue[number]): boolean =>
+  isThreadOnly(message) && message.queued === undefined
+
+/** A summary from before 0.5.0 does not tell the replies apart. All of them count then, so that no thread loses its link. */
+export const threadOnlyCount = (summary: ThreadSummary | null | undefined): ReplyCount | undefined =>
+  (summary?.threadOnly === undefined ? summary : summary.threadOnly) ?? undefined
 
 interface WindowThreads {
   /** The root's sequence, by message. For a root outside the window, it is the oldest target that the window names. */
@@ -37,11 +52,11 @@ export function storedSummary(
   entries: readonly Entry[],
   root: Entry,
   isAtHead: boolean,
-): ThreadSummary | undefined {
+): ReplyCount | undefined {
   const hasGaps = (entries.at(-1)?.seq ?? 0) - (entries[0]?.seq ?? 0) >= entries.length
-  const counted = isAtHead && !hasGaps ? undefined : root.thread
+  const counted = isAtHead && !hasGaps ? undefined : threadOnlyCount(root.thread)
   const later = (windowThreads(entries).replies.get(root.seq) ?? []).filter(
-    ({ seq, deleted }) => seq > (counted?.lastSeq ?? 0) && deleted !== true,
+    (reply) => reply.seq > (counted?.lastSeq ?? 0) && reply.deleted !== true && isThreadOnly(reply),
   )
   const last = later.at(-1)
   if (last === undefined) return counted
@@ -52,21 +67,35 @@ export function queuedReplyCount(entries: readonly Entry[], root: Entry, queue: 
   if (queue.length === 0) return 0
   const messages = [root, ...(windowThreads(entries).replies.get(root.seq) ?? [])]
   const deletions = queue.filter(({ kind }) => kind === 'delete')
-  return queuedReplies(queue, messages).filter((reply) => !deletions.some((each) => actsOn(each, reply)))
-    .length
+  return queuedReplies(queue, messages).filter(
+    (reply) => isQueuedInThread(reply) && !deletions.some((each) => actsOn(each, reply)),
+  ).length
 }
 
 /** Counts a live reply that lies beyond the window's end. */
 export function withDistantReply(entries: readonly Entry[], reply: Entry): readonly Entry[] {
-  const rootSeq =
-    reply.kind === 'text'
-      ? windowThreads(entries).rootOf.get(reply.data?.thread?.root ?? reply.target ?? 0)
-      : undefined
+  const rootSeq = isThreadOnly(reply)
+    ? windowThreads(entries).rootOf.get(reply.data?.thread?.root ?? reply.target ?? 0)
+    : undefined
   if (rootSeq === undefined) return entries
   return entries.map((root) => {
     if (root.seq !== rootSeq) return root
     const { replies = 0, lastSeq = 0 } = storedSummary(entries, root, false) ?? {}
     if (reply.seq <= lastSeq) return root
-    return { ...root, thread: { replies: replies + 1, lastSeq: reply.seq, lastAt: reply.at } }
+    const threadOnly = { replies: replies + 1, lastSeq: reply.seq, lastAt: reply.at }
+    return { ...root, thread: { ...(root.thread ?? threadOnly), threadOnly } }
+  })
+}
+
+/** Lowers the page's count if `change` deletes a loaded thread-only reply or moves it to the channel. Call it before the change is applied. */
+export function withoutChangedReply(entries: readonly Entry[], change: Entry): readonly Entry[] {
+  if (change.kind !== 'delete' && (change.kind !== 'edit' || change.data?.threadOnly)) return entries
+  const reply = entries.find(({ seq }) => seq === change.target)
+  if (!reply || !isThreadOnly(reply) || reply.deleted || (reply.revision ?? 0) >= change.seq) return entries
+  const rootSeq = windowThreads(entries).rootOf.get(reply.seq)
+  return entries.map((root) => {
+    const counted = root.seq === rootSeq ? threadOnlyCount(root.thread) : undefined
+    if (!root.thread || !counted || reply.seq > counted.lastSeq) return root
+    return { ...root, thread: { ...root.thread, threadOnly: { ...counted, replies: counted.replies - 1 } } }
   })
 }

@@ -81,3 +81,12 @@ test('replies to a root that retention removed still form one thread', () => {
     summary: { replies: 3 },
   })
 })
+
+test('the summary counts all replies, and separately the thread-only ones', () => {
+  using machine = withReplies([1, 1, 3, 1, 2])
+  machine.db.exec(`UPDATE message SET data = '{"threadOnly":true}' WHERE key % 4294967296 IN (4, 5)`)
+  machine.apply([[commandTypes.delete, 1, 1, 'd5', 5]])
+  const [mixed, quoted] = entriesOf(new Pages(machine.db).page({ ...channel, from: 1, limit: 50 }).text)
+  expect(mixed?.thread).toMatchObject({ replies: 3, lastSeq: 6, threadOnly: { replies: 1, lastSeq: 4 } })
+  expect(quoted?.thread).toMatchObject({ replies: 1, lastSeq: 7, threadOnly: null })
+})

@@ -7,11 +7,13 @@ import type { ThreadSummary } from '@holdfast/api/contract/frames'
 import { entryKinds, isChange } from '@holdfast/api/contract/protocol'
 import type Database from 'better-sqlite3'
 import { channelNoOf, messageKey, seqOf } from '../state/keys.ts'
+import { inChannelSql } from '../state/operations/thread-only-sql.ts'
 
 export interface Reply {
   key: number
   at: number
   isDeleted: 0 | 1
+  isInChannel: 0 | 1
 }
 
 export class Threads {
@@ -21,7 +23,7 @@ export class Threads {
   constructor(db: Database.Database) {
     this.parent = db.prepare('SELECT kind, target FROM message WHERE key = ?')
     this.children = db.prepare(
-      `SELECT key, at, body = '' AS isDeleted FROM message INDEXED BY message_reply
+      `SELECT key, at, body = '' AS isDeleted, ${inChannelSql} AS isInChannel FROM message INDEXED BY message_reply
         WHERE kind = 0 AND target IS NOT NULL AND target = ? AND key > ? AND key < ?`,
     )
   }
@@ -52,9 +54,14 @@ export class Threads {
   }
 }
 
+function countOf(replies: readonly Reply[]): Omit<ThreadSummary, 'threadOnly'> | undefined {
+  const last = replies.at(-1)
+  return last && { replies: replies.length, lastSeq: seqOf(last.key), lastAt: last.at }
+}
+
 /** Undefined if all replies are deleted, or there are none. */
 export function summaryOf(replies: readonly Reply[]): ThreadSummary | undefined {
   const kept = replies.filter(({ isDeleted }) => isDeleted === 0)
-  const last = kept.at(-1)
-  return last && { replies: kept.length, lastSeq: seqOf(last.key), lastAt: last.at }
+  const all = countOf(kept)
+  return all && { ...all, threadOnly: countOf(kept.filter(({ isInChannel }) => isInChannel === 0)) ?? null }
 }

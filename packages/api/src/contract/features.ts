@@ -120,6 +120,8 @@ export const features = {
   sessionOrigins: '0.5.0',
   /** Disconnecting a source needs the right to assign it, every program has assigned channels, and escalation targets record their author. */
   sourceGuard: '0.5.0',
+  /** A thread is no longer unread once its unread replies are deleted or moved to the channel. */
+  threadUnreadCleanup: '0.5.0',
 } as const
 
 export type Feature = keyof typeof features

@@ -118,6 +118,8 @@ export interface ThreadSummary {
   /** Sequence and time of the newest. */
   lastSeq: number
   lastAt: number
+  /** The same figures for the thread-only replies among them; null: there are none. A node before 0.5.0 omits it. */
+  threadOnly?: { replies: number; lastSeq: number; lastAt: number } | null
 }
 
 /**

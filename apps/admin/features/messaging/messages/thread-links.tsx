@@ -77,7 +77,10 @@ function countIn(state: LiveState, root: Entry): number {
   const queue = state.waiting.get(root.channel) ?? noneWaiting
   const unsent = state.sends
     .get(root.channel)
-    ?.filter(({ reply, threadOnly, isKept }) => threadOnly && !isKept && reply === root.seq)
+    ?.filter(
+      ({ reply, threadOnly, isKept, failure }) =>
+        threadOnly && !isKept && failure === null && reply === root.seq,
+    )
   return (
     (summaryIn(state, root)?.replies ?? 0) + (unsent?.length ?? 0) + queuedReplyCount(entries, root, queue)
   )

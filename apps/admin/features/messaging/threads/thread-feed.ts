@@ -3,7 +3,7 @@ import type { Entry } from '@holdfast/api/contract/frames'
 import type { ThreadView } from '@holdfast/api/contract/messages'
 import { isChange } from '@holdfast/api/contract/protocol'
 import { revise } from '../../../live/channels/conversation.ts'
-import { windowThreads } from '../../../live/channels/reply-counts.ts'
+import { isThreadOnly, threadOnlyCount, windowThreads } from '../../../live/channels/reply-counts.ts'
 
 const pageReplies = 50
 
@@ -16,6 +16,8 @@ export interface Thread {
   hasOlder: boolean
   /** Replies that are neither loaded nor deleted. */
   olderCount: number
+  /** The thread-only replies among those. */
+  olderThreadOnly: number
 }
 
 export const liveCount = (replies: readonly Entry[]): number =>
@@ -26,7 +28,14 @@ export function threadInWindow(entries: readonly Entry[], seq: number): Thread |
   const { rootOf, replies } = windowThreads(entries)
   const root = entries.find((entry) => entry.seq === rootOf.get(seq))
   if (root === undefined) return null
-  return { rootSeq: root.seq, root, replies: replies.get(root.seq) ?? [], hasOlder: false, olderCount: 0 }
+  return {
+    rootSeq: root.seq,
+    root,
+    replies: replies.get(root.seq) ?? [],
+    hasOlder: false,
+    olderCount: 0,
+    olderThreadOnly: 0,
+  }
 }
 
 type ReadThread = (range: { seq: number; before?: number; limit: number }) => Promise<ThreadView>
@@ -52,6 +61,9 @@ export class ThreadFeed {
         replies,
         hasOlder: more,
         olderCount: (summary?.replies ?? 0) - liveCount(replies),
+        olderThreadOnly: more
+          ? (threadOnlyCount(summary)?.replies ?? 0) - liveCount(replies.filter(isThreadOnly))
+          : 0,
       }
     })
   }
@@ -62,7 +74,16 @@ export class ThreadFeed {
       if (!thread?.hasOlder || oldest === undefined) return thread
       const { replies, more } = await this.#read({ seq: oldest, before: oldest, limit: pageReplies })
       const olderCount = more ? Math.max(0, thread.olderCount - liveCount(replies)) : 0
-      return { ...thread, replies: [...replies, ...thread.replies], hasOlder: more, olderCount }
+      const olderThreadOnly = more
+        ? Math.max(0, thread.olderThreadOnly - liveCount(replies.filter(isThreadOnly)))
+        : 0
+      return {
+        ...thread,
+        replies: [...replies, ...thread.replies],
+        hasOlder: more,
+        olderCount,
+        olderThreadOnly,
+      }
     })
   }
 

@@ -1,10 +1,11 @@
 'use client'
 import { type Identified, isSameMessage, type MessageRef } from '@holdfast/api/client/queued'
 import type { Entry } from '@holdfast/api/contract/frames'
-import { t } from '@lingui/core/macro'
+import { plural, t } from '@lingui/core/macro'
 import { type KeyboardEvent, memo, useEffect, useLayoutEffect, useMemo, useState } from 'react'
 import shared from '../../../components/chat/messages.module.css'
 import { nodeNow } from '../../../lib/clock.ts'
+import { isQueuedInThread, isThreadOnly } from '../../../live/channels/reply-counts.ts'
 import type { WaitingMessage as Queued } from '../../../live/live-state.ts'
 import { noSends } from '../../../live/outbox/sends.ts'
 import { useAuthorOf } from '../../../live/people/use-authors.tsx'
@@ -20,7 +21,8 @@ import { liveCount, type Thread } from './thread-feed.ts'
 import css from './thread-panel.module.css'
 import { useMarkShown } from './use-mark-shown.ts'
 
-export interface ThreadMessages extends Pick<Thread, 'replies' | 'hasOlder' | 'olderCount'> {
+export interface ThreadMessages
+  extends Pick<Thread, 'replies' | 'hasOlder' | 'olderCount' | 'olderThreadOnly'> {
   rootRef: MessageRef
   root: Entry | Queued | null
   /** Replies that are queued at this site. */
@@ -63,6 +65,21 @@ function useUnsentReplies(channel: string, me: string, { rootRef, root, replies,
   }, [sends, me, rootRef, root, replies, queued])
 }
 
+/** The first figure is that of the link below the root. The thread also lists the quoted replies, for context. */
+function countText({ replies, queued, olderCount, olderThreadOnly }: ThreadMessages): string {
+  const total = olderCount + liveCount(replies) + queued.length
+  if (total === 0) return t`No replies yet`
+  const threadOnly =
+    olderThreadOnly + liveCount(replies.filter(isThreadOnly)) + queued.filter(isQueuedInThread).length
+  const quoted = total - threadOnly
+  return [
+    threadOnly > 0 && repliesText(threadOnly),
+    quoted > 0 && plural(quoted, { one: '# quoted reply', other: '# quoted replies' }),
+  ]
+    .filter(Boolean)
+    .join(' · ')
+}
+
 export const ThreadList = memo(function ThreadList({
   channel,
   messages,
@@ -71,7 +88,7 @@ export const ThreadList = memo(function ThreadList({
   actions,
   onOlder,
 }: ThreadListProps) {
-  const { root, replies, queued, hasOlder, olderCount } = messages
+  const { root, replies, queued, hasOlder } = messages
   const messaging = useMessaging()
   const authorOf = useAuthorOf()
   const me = useLive((state) => state.me?.id ?? '')
@@ -125,14 +142,13 @@ export const ThreadList = memo(function ThreadList({
       {dayTitle(at, nodeNow())}
     </h3>
   )
-  const count = olderCount + liveCount(replies) + queued.length
 
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: arrow keys move between the focusable messages inside
     <div ref={scroller} className={shared.scroller} onScroll={onScroll} onKeyDown={onKeyDown}>
       {root && day(root.at)}
       {root ? row(root) : <p className={css.note}>{t`The first message of this thread is not available.`}</p>}
-      <p className={css.count}>{count === 0 ? t`No replies yet` : repliesText(count)}</p>
+      <p className={css.count}>{countText(messages)}</p>
       {hasOlder && (
         <p className={css.note}>
           <button

@@ -70,7 +70,13 @@ function LoadedThread({ channel, message }: { channel: ChannelState; message: Me
         ? null
         : {
             ...{ rootRef: { from: queuedRoot.from, id: queuedRoot.id }, root: queuedRoot },
-            ...{ replies: [], hasOlder: false, olderCount: 0, queued: queuedReplies(waiting, [queuedRoot]) },
+            ...{
+              replies: [],
+              hasOlder: false,
+              olderCount: 0,
+              olderThreadOnly: 0,
+              queued: queuedReplies(waiting, [queuedRoot]),
+            },
           }
     const root = thread.root ?? { seq: thread.rootSeq, from: '', id: '' }
     return { ...thread, rootRef: thread.rootSeq, queued: queuedReplies(waiting, [root, ...thread.replies]) }

@@ -18,6 +18,7 @@ import css from '../../../components/chat/messages.module.css'
 import { nodeNow } from '../../../lib/clock.ts'
 import { type Conversation, hasOlder } from '../../../live/channels/conversation.ts'
 import type { ChannelMarks } from '../../../live/channels/receipts.ts'
+import { isQueuedInThread } from '../../../live/channels/reply-counts.ts'
 import { unreadText, type WaitingMessage as Waiting } from '../../../live/live-state.ts'
 import type { PendingSend } from '../../../live/outbox/sends.ts'
 import type { Author } from '../../../live/people/author.tsx'
@@ -96,8 +97,8 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
     () => timeline(conversation.entries, props.unreadAfter, me),
     [conversation.entries, props.unreadAfter, me],
   )
-  // A queued root has no link to its thread, and a failure must not stay hidden in a closed one.
-  const queued = waiting.filter(({ kind, data, queued }) => kind === 'text' && (!data?.threadOnly || queued))
+  const queued = waiting.filter((each) => each.kind === 'text' && !isQueuedInThread(each))
+  // A failure must not stay hidden in a closed thread.
   const listedSends = sends.filter(({ threadOnly, failure }) => !threadOnly || failure !== null)
   const unqueued = listedSends.filter(
     ({ id }) => !queued.some((entry) => entry.id === id && entry.from === me),

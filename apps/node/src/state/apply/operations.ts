@@ -14,10 +14,10 @@ import { applyAlarmOperation } from './alarms.ts'
 import { applyAnnotation } from './annotations.ts'
 import { applyRelease, applySilence, applyTake } from './duty-operations.ts'
 import { type Stored, storedBefore } from './entries.ts'
-import { applyDelete, applyMessage, applyPin, applyWithdrawal, type OnMessage } from './messages.ts'
+import { applyMessage, applyPin, applyWithdrawal, type OnMessage } from './messages.ts'
 import { applyPreference } from './preferences.ts'
 import { withCurrentText } from './references.ts'
-import { editWithThread, withThread } from './thread-replies.ts'
+import { deleteWithThread, editWithThread, withThread } from './thread-replies.ts'
 
 type Handler = (applying: Applying, operation: Operation, by: Participant) => Stored
 
@@ -31,7 +31,7 @@ const handlers: Record<OperationName, Handler> = {
   delete: onMessage((applying, operation, on) => {
     const alarm = new AlarmRows(applying).ofMessage(on.channel.no, seqOf(on.row.key))
     admitAlarmDeletion(applying.directory, alarm, on.person)
-    return applyDelete(applying, operation, on)
+    return deleteWithThread(applying, operation, on)
   }),
   pin: onMessage(applyPin),
   react: onMessage(applyAnnotation),

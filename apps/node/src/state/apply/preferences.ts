@@ -41,6 +41,29 @@ export function markThreadUnread(
   write(applying, personId, channelId, { ...rest, unreadThreads: threads.slice(-limits.unreadThreads) })
 }
 
+/**
+ * Takes a reply out of a user's unread threads.
+ * @param remaining the sequences of the thread's other thread-only replies from `first` to `last`, in order
+ */
+export function unmarkThreadReply(
+  applying: Applying,
+  personId: string,
+  { channelId, root, seq }: { channelId: string; root: number; seq: number },
+  remaining: (first: number, last: number) => number[],
+): void {
+  const { unreadThreads = [], ...rest } = read<ChannelPreferences>(applying, personId, channelId)
+  const known = unreadThreads.find((thread) => thread.root === root)
+  if (known === undefined || ![known.first, known.last, known.mention].includes(seq)) return
+  const unread = remaining(known.first, known.last)
+  const [first, last] = [unread[0], unread.at(-1)]
+  const threads = unreadThreads.flatMap((thread) => {
+    if (thread !== known) return thread
+    if (first === undefined || last === undefined) return []
+    return { root, first, last, ...(known.mention && known.mention !== seq && { mention: known.mention }) }
+  })
+  write(applying, personId, channelId, { ...rest, ...(threads.length > 0 && { unreadThreads: threads }) })
+}
+
 function admitSaving(applying: Applying, seq: number, by: Participant): void {
   admitRewrite(seq, by)
   liveMessage(applying.get<TargetRow>(targetSql, messageKey(by.channel.no, seq)), seq)

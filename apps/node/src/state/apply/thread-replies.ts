@@ -10,14 +10,16 @@ import { coreSupports } from '../feature-gates.ts'
 import { messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import type { Stored } from './entries.ts'
-import { applyEdit, type OnMessage } from './messages.ts'
-import { markThreadUnread } from './preferences.ts'
+import { applyDelete, applyEdit, type OnMessage } from './messages.ts'
+import { markThreadUnread, unmarkThreadReply } from './preferences.ts'
 
 const threadLimits = {
   /** Rows read to find the root, and again to find the participants. */
   scannedMessages: 200,
   /** Each recipient costs 1 replicated row per reply. */
   recipients: 100,
+  /** Rows read to find a user's other unread replies after a deletion. Beyond it, the thread stays unread. */
+  unreadSpan: 1_000,
 } as const
 
 type ThreadRow = Row<'message', 'key' | 'sender' | 'target' | 'data'>
@@ -61,12 +63,38 @@ export const editWithThread: OnMessage = (applying, operation, on) => {
   const after: MessageData = operation.data ?? {}
   const known = new Set(mentionedBy(applying, before))
   const added = otherReaders(applying, on, mentionedBy(applying, after)).filter((id) => !known.has(id))
-  if (after.mentions?.channel || added.length > threadLimits.recipients)
-    return applyEdit(applying, operation, { ...on, row: { ...on.row, data: JSON.stringify(before) } })
+  if (after.mentions?.channel || added.length > threadLimits.recipients) {
+    const moved = applyEdit(applying, operation, { ...on, row: { ...on.row, data: JSON.stringify(before) } })
+    unmarkReply(applying, on, on.row)
+    return moved
+  }
   const stored = applyEdit(applying, operation, on)
   const mark = { channelId: on.channel.id, root: thread.root, seq: seqOf(on.row.key), isMention: true }
   for (const id of added) markThreadUnread(applying, id, mark)
   return stored
+}
+
+export const deleteWithThread: OnMessage = (applying, operation, on) => {
+  const stored = applyDelete(applying, operation, on)
+  unmarkReply(applying, on, on.row)
+  return stored
+}
+
+/** @param reply the row as it was before it was deleted or moved to the channel */
+function unmarkReply(applying: Applying, { channel }: Participant, reply: ThreadRow): void {
+  const data = dataOf(reply)
+  if (data.thread === undefined || !coreSupports(applying.directory, 'threadUnreadCleanup')) return
+  const { root, participants = [] } = data.thread
+  const sql = `SELECT key FROM message
+    WHERE key BETWEEN ? AND ? AND kind = 0 AND sender != ? AND json_extract(data, '$.thread.root') = ? ORDER BY key`
+  const mark = { channelId: channel.id, root, seq: seqOf(reply.key) }
+  for (const id of new Set([...participants, ...mentionedBy(applying, data)]))
+    unmarkThreadReply(applying, id, mark, (first, last) => {
+      if (last - first > threadLimits.unreadSpan) return [first, last]
+      const range = [first, last].map((seq) => messageKey(channel.no, seq))
+      const reader = applying.directory.people.get(id)?.no ?? 0
+      return applying.all<Row<'message', 'key'>>(sql, ...range, reader, root).map(({ key }) => seqOf(key))
+    })
 }
 
 function otherReaders({ directory }: Applying, by: Participant, ids: string[]): string[] {
