@@ -6,6 +6,7 @@ import { useIsDark } from '../components/hooks/use-is-dark.ts'
 import { ToastProvider } from '../components/notice/toasts.tsx'
 import { TranslationProvider } from '../components/trans.tsx'
 import { queryClient } from '../lib/api.ts'
+import { keepFocus } from '../lib/keep-focus.ts'
 import { followSession } from '../live/offline/offline-session.ts'
 import { LanguageBoundary } from './language-boundary.tsx'
 
@@ -14,6 +15,7 @@ export function Providers({ children }: { children: ReactNode }) {
   // A subscriber keeps the theme applied, also on pages without the theme buttons.
   useIsDark()
   useEffect(followSession, [])
+  useEffect(keepFocus, [])
   return (
     <TranslationProvider>
       <QueryClientProvider client={queryClient}>

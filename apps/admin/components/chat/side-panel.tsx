@@ -29,13 +29,8 @@ export function SidePanel({ title, actions, footer, isWide = false, children }: 
     layout?.toggleAttribute('data-wide-panel', isWide)
     return () => layout?.removeAttribute('data-wide-panel')
   }, [isWide])
-  const opener = useRef(document.activeElement)
   useEffect(() => {
     if (!panel.current?.contains(document.activeElement)) panel.current?.focus()
-    return () => {
-      if (document.activeElement === document.body && opener.current instanceof HTMLElement)
-        opener.current.focus()
-    }
   }, [])
   return (
     <section
@@ -43,6 +38,7 @@ export function SidePanel({ title, actions, footer, isWide = false, children }: 
       className={css.panel}
       aria-label={title}
       tabIndex={-1}
+      data-focus-layer
       onKeyDown={({ key, defaultPrevented, currentTarget, target }) => {
         // Key events of a dialog reach this handler through React's portal.
         if (key === 'Escape' && !defaultPrevented && currentTarget.contains(target as Node)) closePanel()

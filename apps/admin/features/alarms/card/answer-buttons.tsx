@@ -30,11 +30,7 @@ export function AnswerButtons({ alarm, ...props }: AnswerButtonsProps) {
       data-kind={
         answer === 'help' ? 'help' : answer === 'acknowledge' || answers.length > 1 ? 'primary' : undefined
       }
-      onClick={({ currentTarget }) => {
-        // The button is about to disappear.
-        currentTarget.parentElement?.closest<HTMLElement>('[tabindex]')?.focus({ preventScroll: true })
-        store?.answers.send(alarm, answer)
-      }}
+      onClick={() => store?.answers.send(alarm, answer)}
     >
       {answerLabel(alarm, answer)}
     </GuardedButton>

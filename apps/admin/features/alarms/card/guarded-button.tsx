@@ -20,6 +20,7 @@ export function GuardedButton({
     <button
       {...props}
       type="button"
+      data-guarded
       aria-disabled={isPaused}
       // A key press has no click count. It is deliberate, because a new button does not have the focus.
       onClick={(event) => (!isPaused || event.detail === 0) && onClick?.(event)}

@@ -165,7 +165,13 @@ function Batch({ faults, onDone }: { faults: readonly Fault[]; onDone: () => voi
   return (
     <footer className={`${css.batch} ${buttons.buttons}`}>
       <p>{t`Alarms that wait for anyone are taken in your name, and do not escalate.`}</p>
-      <button type="button" data-kind="primary" aria-disabled={faults.length === 0} onClick={acknowledge}>
+      <button
+        type="button"
+        data-guarded
+        data-kind="primary"
+        aria-disabled={faults.length === 0}
+        onClick={acknowledge}
+      >
         {t`Acknowledge all on screen (${{ count: formatNumber(faults.length) }})`}
       </button>
     </footer>

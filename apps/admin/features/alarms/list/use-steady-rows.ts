@@ -51,7 +51,7 @@ export function useRowPositions(list: List, faults: readonly Fault[]): readonly 
 }
 
 /**
- * The arrow keys move between rows. When the focused row leaves, or moves away after an answer, the row in its place gets the focus.
+ * The arrow keys move between rows. When the focused row moves away after an answer, the row in its place gets the focus.
  * That is never a button, so a repeated key press answers nothing.
  */
 export function useRowFocus(list: List): void {
@@ -82,10 +82,9 @@ export function useRowFocus(list: List): void {
     const { element, index, state } = last.current
     const rows = rowsOf(list)
     const now = indexOf(element)
-    const isLost = !element.isConnected && document.activeElement === document.body
     const hasMovedAway = element === document.activeElement && now !== index && stateAt(now) !== state
     const successor = cardOf(rows[Math.min(index, rows.length - 1)]) ?? list.current
-    if (isLost || hasMovedAway) successor?.focus({ preventScroll: true })
+    if (hasMovedAway) successor?.focus({ preventScroll: true })
     else if (element === document.activeElement && now !== index)
       last.current = { element, index: now, state }
   })

@@ -48,7 +48,14 @@ export function Banners({ isFullScreen, alarmKey, children }: BannersProps) {
     return () => observer.disconnect()
   }, [])
   return (
-    <div ref={stack} popover="manual" tabIndex={-1} className={css.banners} data-full-screen={isFullScreen}>
+    <div
+      ref={stack}
+      popover="manual"
+      data-focus-layer="interruption"
+      tabIndex={-1}
+      className={css.banners}
+      data-full-screen={isFullScreen}
+    >
       {children}
       <span ref={watchEnd} />
       {hasMore && (
