@@ -69,6 +69,7 @@ test('an alarm for everyone rings until it is acknowledged, and its sender follo
   await expect(banner(page)).toContainText('Evacuate berth 4')
   await banner(page).getByRole('button', acknowledge).press('Enter')
   await expect(banner(page)).toHaveCount(0)
+  await expect(page.getByRole('main')).toBeFocused()
   await expect(row('Ingrid')).toContainText('Acknowledged at')
   await expect(message(sigrid.page, 'Evacuate')).toContainText('1 of 3 acknowledged')
   await expectAccessibleAtBothWidths(sigrid.page)
@@ -133,6 +134,7 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
   await expect(message(sigrid.page, 'Pump still failed')).toContainText(/Taken by .Ingrid Holm. at/)
   await expect(pump.locator('[data-state=taken]').first()).toContainText('Still active')
   await expect(pump.locator('[data-state=ringing]')).toHaveCount(0)
+  await expect(pump.locator('[data-state=taken]').first()).toBeFocused()
   await post('Tank level normal', { alarmKey: 'tank', allClear: true })
   await expect(message(page, 'Tank level high')).toContainText('All-clear at')
 
@@ -222,10 +224,11 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
     await expect(banner(page)).toHaveCount(0)
     await expect(message(sigrid.page, 'Freezer is warm')).toContainText('Shelved by')
     await expect(rows('Active')).toHaveText([/^Shelved.*Shelved by .Ingrid Holm. until.*Defrosting/])
-    const shelved = page.getByRole('region', { name: 'Shelved' })
-    await expect(shelved).toContainText(/Freezer is warm.*Defrosting.*Shelved by .Ingrid Holm/)
-    await shelved.getByRole('button', { name: 'Unshelve' }).press('Enter')
+    await expect(page.getByRole('button', { name: 'Unshelve' })).toHaveCount(1)
+    await expect(page.getByRole('main').getByText('Defrosting')).toHaveCount(1)
+    await rows('Active').getByRole('button', { name: 'Unshelve' }).press('Enter')
     await expect(banner(page)).toContainText('1 alarm to acknowledge')
+    await expect(page.locator(':focus')).toContainText(/^Ringing.*Freezer is warm/)
   })
 
   await test.step('a taken alarm is handed back to the others, who escalate it', async () => {

@@ -21,24 +21,26 @@ const guarded = '[data-guarded]'
 const maxPlaces = 8
 
 /** A focused element and its ancestors, innermost first. A removed element no longer knows them. */
-type Place = { element: HTMLElement; neighbours: (Element | null)[] }[]
+type Place = { element: HTMLElement; neighbours: HTMLElement[] }[]
 
 function placeOf(focused: HTMLElement): Place {
   const place: Place = []
   for (let element: HTMLElement | null = focused; element; element = element.parentElement)
     place.push({
       element,
-      neighbours: element.matches(row) ? [element.nextElementSibling, element.previousElementSibling] : [],
+      neighbours: element.matches(row)
+        ? [element.nextElementSibling, element.previousElementSibling].filter(
+            (each) => each instanceof HTMLElement,
+          )
+        : [],
     })
   return place
 }
 
 const layerOf = (place: Place) => place.find(({ element }) => element.matches(layer))?.element
 
-const isUsable = (element: Element | null | undefined): element is HTMLElement =>
-  element instanceof HTMLElement &&
-  element.getClientRects().length > 0 &&
-  !element.matches(':disabled, [inert], [inert] *')
+const isUsable = (element: Element): boolean =>
+  element.getClientRects().length > 0 && !element.matches(':disabled, [inert], [inert] *')
 
 function focus(element: HTMLElement): boolean {
   if (element.tabIndex < 0 && !element.hasAttribute('tabindex')) {
@@ -90,7 +92,7 @@ export function keepFocus(): () => void {
     ignoresRepeats = true
     for (const successor of successors(places, guarded)) if (focus(successor)) return
     const main = document.querySelector('main')
-    if (isUsable(main)) focus(main)
+    if (main && isUsable(main)) focus(main)
   }
   // Only the ancestors are observed, and only a lost focus forces a layout, so rendering elsewhere costs nothing.
   const observer = new MutationObserver(() => {

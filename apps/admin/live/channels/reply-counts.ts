@@ -9,7 +9,7 @@ import type { Entry, ThreadSummary } from '@holdfast/api/contract/frames'
 type Queue = Parameters<typeof queuedReplies>[0]
 type ReplyCount = NonNullable<ThreadSummary['threadOnly']>
 
-export const isThreadOnly = ({ kind, data }: Pick<Entry, 'kind' | 'data'>): boolean =>
+export const isThreadOnly = ({ kind, data }: Pick<Queue[number], 'kind' | 'data'>): boolean =>
   kind === 'text' && data?.threadOnly === true
 
 /** The channel shows a reply to a queued message, because a queued root has no link to its thread. */

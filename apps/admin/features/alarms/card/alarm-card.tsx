@@ -2,14 +2,17 @@
 import { t } from '@lingui/core/macro'
 import type { ComponentProps, ReactNode } from 'react'
 import { MenuItem } from '../../../components/chat/menu.tsx'
+import type { Alarm } from '../store/alarm.ts'
 import { TimelineButton } from '../timeline/timeline-button.tsx'
 import { showRecipients } from './addresses.ts'
 import { AlarmActions } from './alarm-actions.tsx'
 import { AlarmState } from './alarm-state.tsx'
 import css from './alarms.module.css'
+import { AnswerButtons } from './answer-buttons.tsx'
 import { EarlierTexts, SummaryTitle } from './earlier-texts.tsx'
 import { type Fault, stateOfFault } from './fault.ts'
 import { StateLabel } from './state-label.tsx'
+import { UnshelveButton } from './unshelve-button.tsx'
 
 interface AlarmCardProps extends Omit<ComponentProps<typeof AlarmActions>, 'children'> {
   alarm: Fault
@@ -17,11 +20,13 @@ interface AlarmCardProps extends Omit<ComponentProps<typeof AlarmActions>, 'chil
   text: ReactNode
   /** The sender and channel, outside a conversation. */
   origin?: ReactNode
+  /** The alarm's escalation, if only that waits for the user's answer. */
+  escalation?: Alarm | undefined
 }
 
 /** An alarm with its state, text and actions: in a conversation, or as a row of a list. */
-export function AlarmCard({ text, origin, menuItems, ...props }: AlarmCardProps) {
-  const { alarm, tabIndex, variant } = props
+export function AlarmCard({ text, origin, escalation, menuItems, ...props }: AlarmCardProps) {
+  const { alarm, tabIndex, position, variant } = props
   // The full variant stands above the recipients. They matter most where everyone must answer.
   const recipients = alarm.canManage && variant !== 'full' && (alarm.ack.from === 'all' ? 'button' : 'item')
   const allItems =
@@ -46,11 +51,20 @@ export function AlarmCard({ text, origin, menuItems, ...props }: AlarmCardProps)
         <SummaryTitle alarm={alarm} />
         {text}
         <EarlierTexts alarm={alarm} />
+        {escalation && (
+          <p className={css.facts}>
+            <b>{t`Escalated to you`}</b>
+          </p>
+        )}
         <AlarmState alarm={alarm} origin={origin} />
       </div>
       {!alarm.unstored && (
         <div className={css.buttons}>
+          {escalation && <AnswerButtons alarm={escalation} {...{ tabIndex, position }} />}
           <AlarmActions {...props} menuItems={allItems}>
+            {stateOfFault(alarm) === 'silenced' && (
+              <UnshelveButton fault={alarm} {...{ tabIndex, position }} />
+            )}
             {recipients === 'button' && (
               <button type="button" tabIndex={tabIndex} onClick={() => showRecipients(alarm)}>
                 {t`Recipients`}

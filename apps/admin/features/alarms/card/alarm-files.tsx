@@ -20,7 +20,7 @@ function openFile(id: string): void {
 export function AlarmFiles({ files }: { files: readonly FileView[] }) {
   return (
     <div className={css.files}>
-      <MessageFiles files={files} mayRemove={false} tabIndex={0} onOpen={({ id }) => openFile(id)} />
+      <MessageFiles files={files} tabIndex={0} onOpen={({ id }) => openFile(id)} />
     </div>
   )
 }

@@ -31,7 +31,7 @@ export function MessageAlarm(props: MessageAlarmProps) {
   return (
     <>
       {props.children}
-      {data?.silenced && <Note>{t`Sent during maintenance`}</Note>}
+      {data?.silenced && <Note>{t`Sent without ringing`}</Note>}
       {data?.allClear && (
         <Note>{data.stillActive ? t`This all-clear did not end the fault` : t`All-clear`}</Note>
       )}
@@ -121,7 +121,7 @@ function LiveAlarm({ entry, tabIndex, children }: MessageAlarmProps) {
         </div>
       )}
       {entry.data?.silenced && alarm.silencedUntil === undefined && (
-        <p className={css.facts}>{t`Sent during maintenance`}</p>
+        <p className={css.facts}>{t`Sent without ringing`}</p>
       )}
     </>
   )

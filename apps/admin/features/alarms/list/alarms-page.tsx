@@ -74,7 +74,7 @@ export function AlarmsPage({ onBack }: { onBack: () => void }) {
         <FaultRows key={addressKey} label={listName(state)} faults={faults} onScreen={report} />
         {faults.length === 0 && <Empty address={address} list={list} />}
         <Pages address={address} list={list} />
-        {(state === undefined || state === 'silenced') && <Silences address={address} />}
+        {(state === undefined || state === 'silenced') && <Silences address={address} faults={faults} />}
       </div>
       {batchable.length > 1 && (
         <Batch
@@ -140,10 +140,17 @@ function Pages({
   )
 }
 
-/** A silence is listed even if it covers no fault now, because it would cover the next one. */
-function Silences({ address: { conversation, source } }: { address: ListAddress }) {
+/** A silence is listed even if it covers no fault now, because it would cover the next one. A shelved fault that has a row is not listed again. */
+function Silences({
+  address: { conversation, source },
+  faults,
+}: {
+  address: ListAddress
+  faults: readonly Fault[]
+}) {
   const silences = useSilences().filter(
     (each) =>
+      !(each.shelved && faults.some(({ silence }) => silence?.id === each.id)) &&
       (conversation === undefined || each.channel === conversation) &&
       (source === undefined || each.source === null || each.source.id === source),
   )

@@ -49,12 +49,11 @@ const Row = memo(function Row({
   useOnScreen(row, isBatchable(fault) ? contentKey(fault) : null, onScreen)
   return (
     <li ref={row}>
-      <ListedAlarm alarm={fault} position={position} />
-      {escalation && isWaiting(escalation) && (
-        <div className={css.escalation}>
-          <ListedAlarm alarm={escalation} position={position} />
-        </div>
-      )}
+      <ListedAlarm
+        alarm={fault}
+        position={position}
+        escalation={escalation && isWaiting(escalation) ? escalation : undefined}
+      />
     </li>
   )
 })

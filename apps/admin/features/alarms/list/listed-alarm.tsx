@@ -8,12 +8,14 @@ import { shortTime } from '../card/alarm-state.tsx'
 import { AlarmText } from '../card/alarm-text.tsx'
 import type { Fault } from '../card/fault.ts'
 import { AlarmMaintenanceItem } from '../maintenance/entry-points.tsx'
+import type { Alarm } from '../store/alarm.ts'
 import css from './list.module.css'
 
 interface ListedAlarmProps {
   alarm: Fault
   /** The row's place in a list whose rows can move. Without it, the alarm stands alone and each action is a button. */
   position?: number
+  escalation?: Alarm | undefined
 }
 
 export const OriginText = ({ alarm }: { alarm: Fault }) => (
@@ -24,7 +26,7 @@ export const OriginText = ({ alarm }: { alarm: Fault }) => (
 )
 
 /** An alarm outside its conversation. */
-export function ListedAlarm({ alarm, position }: ListedAlarmProps) {
+export function ListedAlarm({ alarm, position, escalation }: ListedAlarmProps) {
   const isRow = position !== undefined
   const origin = alarm.unstored ? (
     <span>
@@ -48,7 +50,7 @@ export function ListedAlarm({ alarm, position }: ListedAlarmProps) {
   )
   return (
     <AlarmCard
-      {...{ alarm, position, origin, menuItems }}
+      {...{ alarm, position, escalation, origin, menuItems }}
       variant={isRow ? 'compact' : 'full'}
       text={<AlarmText alarm={alarm} />}
     />

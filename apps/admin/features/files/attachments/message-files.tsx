@@ -2,13 +2,7 @@
 import { kindOfFile, voiceNoteSeconds } from '@holdfast/api/contract/file-types'
 import type { FileView } from '@holdfast/api/contract/files'
 import { t } from '@lingui/core/macro'
-import { Trans } from '@lingui/react/macro'
-import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { useState } from 'react'
-import { Confirm } from '../../../components/chat/confirm.tsx'
-import { IconButton } from '../../../components/chat/icon-button.tsx'
-import { OnDemand } from '../../../components/failures/on-demand.tsx'
-import { api } from '../../../lib/api.ts'
 import { useFailoverNode } from '../../../lib/failover/use-node-url.ts'
 import { formatBytes } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
@@ -29,50 +23,18 @@ interface FileProps {
 
 interface MessageFilesProps extends Omit<FileProps, 'file'> {
   files: readonly FileView[]
-  /** Whether the person may take files out of the message. */
-  mayRemove: boolean
 }
 
-/** What a message carries: pictures as they are, everything else by name. */
-export function MessageFiles({ files, mayRemove, ...props }: MessageFilesProps) {
-  const [removing, setRemoving] = useState<FileView | null>(null)
+/** A message's attachments: images as previews, and other files by name. */
+export function MessageFiles({ files, ...props }: MessageFilesProps) {
   return (
-    <>
-      <ul className={css.files} aria-label={t`Files`}>
-        {files.map((file) => (
-          <li key={file.id} className={css.file}>
-            <CarriedFile file={file} {...props} />
-            {mayRemove && !file.expired && (
-              <IconButton
-                className={css.remove}
-                icon={<TimesIcon />}
-                label={t`Remove ${{ name: file.name }} from the message`}
-                tabIndex={props.tabIndex}
-                onClick={() => setRemoving(file)}
-              />
-            )}
-          </li>
-        ))}
-      </ul>
-      {removing !== null && (
-        <OnDemand onFailure={() => setRemoving(null)}>
-          <Confirm
-            isDanger
-            title={t`Remove “${{ name: removing.name }}” from the message?`}
-            confirm={t`Remove`}
-            run={() => api.files.remove.mutate({ id: removing.id })}
-            onClose={() => setRemoving(null)}
-          >
-            <p>
-              <Trans>
-                The file is deleted for everyone, from every message that it is attached to. This cannot be
-                undone.
-              </Trans>
-            </p>
-          </Confirm>
-        </OnDemand>
-      )}
-    </>
+    <ul className={css.files} aria-label={t`Files`}>
+      {files.map((file) => (
+        <li key={file.id} className={css.file}>
+          <CarriedFile file={file} {...props} />
+        </li>
+      ))}
+    </ul>
   )
 }
 

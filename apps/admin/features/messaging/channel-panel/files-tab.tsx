@@ -1,45 +1,35 @@
 'use client'
 import { kindOfFile } from '@holdfast/api/contract/file-types'
-import type { FileView, SentFile } from '@holdfast/api/contract/files'
+import type { SentFile } from '@holdfast/api/contract/files'
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
 import { AngleDownIcon } from '@patternfly/react-icons/dist/esm/icons/angle-down-icon'
 import { OutlinedCommentIcon } from '@patternfly/react-icons/dist/esm/icons/outlined-comment-icon'
-import { useInfiniteQuery } from '@tanstack/react-query'
 import { lazy, useState } from 'react'
 import { IconButton } from '../../../components/chat/icon-button.tsx'
 import { showMessage } from '../../../components/chat/panel-address.ts'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { OnDemand } from '../../../components/failures/on-demand.tsx'
-import { api, trpc } from '../../../lib/api.ts'
 import { formatBytes, formatDate } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
 import { smallPictureBytes } from '../../../lib/pictures/pictures.ts'
 import { useAuthorOf } from '../../../live/people/use-authors.tsx'
 import { FileIcon } from '../../files/attachments/file-icon.tsx'
 import { SentPicture } from '../../files/attachments/sent-picture.tsx'
+import { useSentFiles } from '../../files/attachments/use-sent-files.ts'
 import { isViewable } from '../../files/attachments/viewable.ts'
 import { ActionRow } from './action-row.tsx'
 import css from './channel.module.css'
 
 const FileViewer = lazy(async () => ({
-  default: (await import('../../files/attachments/file-viewer.tsx')).FileViewer,
+  default: (await import('../../files/viewer/file-viewer.tsx')).FileViewer,
 }))
 
-export function FilesTab({ channel: { id, floor } }: { channel: ChannelState }) {
+export function FilesTab({ channel }: { channel: ChannelState }) {
   const authorOf = useAuthorOf()
-  const [viewed, setViewed] = useState<FileView | null>(null)
-  const query = useInfiniteQuery({
-    queryKey: [...trpc.files.list.queryKey({ channel: id }), 'pages', floor],
-    queryFn: ({ pageParam: before, signal }) => api.files.list.query({ channel: id, before }, { signal }),
-    meta: { refetchOn: trpc.files.list.queryKey({ channel: id }) },
-    initialPageParam: undefined as number | undefined,
-    getNextPageParam: ({ files, more }) => (more ? files.at(-1)?.seq : undefined),
-    gcTime: 0,
-  })
+  const [viewed, setViewed] = useState<SentFile | null>(null)
+  const query = useSentFiles(channel)
   const files = query.data?.pages.flatMap((page) => page.files) ?? []
-  // A forwarded file is in several messages, and the viewer steps by id.
-  const viewable = [...new Map(files.filter(isViewable).map((file) => [file.id, file])).values()]
   return (
     <>
       <ul aria-label={t`Files`} className={css.list}>
@@ -49,7 +39,7 @@ export function FilesTab({ channel: { id, floor } }: { channel: ChannelState }) 
             <IconButton
               label={t`Show the message with ${{ name: file.name }}`}
               icon={<OutlinedCommentIcon />}
-              onClick={() => showMessage(id, file.seq)}
+              onClick={() => showMessage(channel.id, file.seq)}
             />
           </li>
         ))}
@@ -67,7 +57,7 @@ export function FilesTab({ channel: { id, floor } }: { channel: ChannelState }) 
       )}
       {viewed && (
         <OnDemand onFailure={() => setViewed(null)}>
-          <FileViewer file={viewed} files={viewable} onOpen={setViewed} onClose={() => setViewed(null)} />
+          <FileViewer channel={channel} opened={viewed} messages={[]} onClose={() => setViewed(null)} />
         </OnDemand>
       )}
     </>

@@ -23,17 +23,13 @@ import { useAuthorOf } from '../../../live/people/use-authors.tsx'
 import { useMessaging } from '../../../live/use-messaging.tsx'
 import { DropPlace } from '../../files/attachments/drop-place.tsx'
 import { UploadList, useUploads } from '../../files/attachments/upload-list.tsx'
-import { isViewable } from '../../files/attachments/viewable.ts'
 import type { AnyMessage } from '../messages/queued.tsx'
 import { Composer, type ComposerMode } from './composer.tsx'
 import { ComposerTools } from './composer-tools.tsx'
 
 const FileViewer = lazy(async () => ({
-  default: (await import('../../files/attachments/file-viewer.tsx')).FileViewer,
+  default: (await import('../../files/viewer/file-viewer.tsx')).FileViewer,
 }))
-
-const viewableFiles = (entries: readonly { kind: string; files?: Entry['files'] }[]): FileView[] =>
-  entries.flatMap(({ kind, files = [] }) => (kind === 'text' ? files.filter(isViewable) : []))
 
 interface WritingOptions {
   channel: ChannelState
@@ -57,7 +53,7 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
   /** The text of an edit; the draft waits meanwhile. */
   const [changed, setChanged] = useState('')
   const [removing, setRemoving] = useState<(AnyMessage & Pick<Entry, 'files'>) | null>(null)
-  const [opened, setOpened] = useState<FileView | null>(null)
+  const [opened, setOpened] = useState<(FileView & { seq: number | undefined }) | null>(null)
   const input = useRef<HTMLTextAreaElement>(null)
 
   const onDraft = (change: Partial<SavedDraft>) => {
@@ -90,7 +86,7 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
         setChanged(entry.body)
       },
       remove: setRemoving,
-      open: setOpened,
+      open: (file: FileView, seq?: number) => setOpened({ ...file, seq }),
       jump,
     }),
     [jump],
@@ -108,6 +104,13 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
         }),
       )
     input.current?.focus()
+  }
+  /** A deletion that is queued at an edge node hides the files at once. */
+  const messagesWithFiles = () => {
+    const queue = messaging.state.waiting.get(id) ?? noneWaiting
+    return messages().map((each) =>
+      each.kind !== 'text' || queuedRevision(queue, each)?.kind === 'delete' ? { ...each, files: [] } : each,
+    )
   }
   const told = {
     // The message itself shows that the change is queued.
@@ -220,9 +223,10 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
       {opened !== null && (
         <OnDemand onFailure={() => setOpened(null)}>
           <FileViewer
-            file={opened}
-            files={viewableFiles(messages())}
-            onOpen={setOpened}
+            channel={channel}
+            opened={opened}
+            messages={messagesWithFiles()}
+            isLimited={thread !== undefined}
             onClose={() => setOpened(null)}
           />
         </OnDemand>

@@ -7,8 +7,8 @@ export interface MessageActions {
   edit(message: AnyMessage): void
   remove(message: AnyMessage): void
   jump(seq: number): void
-  /** Shows a file on the whole page. */
-  open(file: FileView): void
+  /** Shows a file in the viewer. @param seq of its message, unless that is queued */
+  open(file: FileView, seq?: number): void
   activate(seq: number): void
 }
 

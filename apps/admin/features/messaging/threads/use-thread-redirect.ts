@@ -1,7 +1,8 @@
 'use client'
 import { useEffect } from 'react'
 import { changeQuery } from '../../../lib/navigation/page-query.ts'
-import { type Conversation, isThreadOnly } from '../../../live/channels/conversation.ts'
+import type { Conversation } from '../../../live/channels/conversation.ts'
+import { isThreadOnly } from '../../../live/channels/reply-counts.ts'
 
 /** Opens the thread when the address names a thread-only reply, as a link, search result or notification does. */
 export function useThreadRedirect(conversation: Conversation | undefined, seq: number | null): void {

@@ -1,7 +1,5 @@
 'use client'
 import { fileNames } from '@holdfast/api/contract/file-name'
-import type { FileView } from '@holdfast/api/contract/files'
-import { parseForward } from '@holdfast/api/contract/forwarding'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -23,7 +21,6 @@ import { ReplyQuote } from '../messages/quote.tsx'
 import { ReactionBar } from '../messages/reactions.tsx'
 import { ReceiptMark } from '../messages/receipt-mark.tsx'
 import { ThreadLink, ThreadRoot } from '../messages/thread-links.tsx'
-import { useMayChange } from '../messages/use-may-change.ts'
 import { clockTime, fullTime, importedText, writtenText } from '../messages/when.ts'
 import { SavedMark } from '../preferences/saved-mark.tsx'
 import { MessageBody } from './message-body.tsx'
@@ -60,16 +57,6 @@ function Doubt({ entry: { lostNode } }: { entry: Pick<Entry, 'lostNode'> }) {
   )
 }
 
-function Files({
-  entry,
-  files,
-  active,
-  actions,
-}: Pick<MessageProps, 'entry' | 'active' | 'actions'> & { files: FileView[] }) {
-  const mayRemove = useMayChange('delete', entry) && parseForward(entry.body) === null
-  return <MessageFiles files={files} tabIndex={active ? 0 : -1} mayRemove={mayRemove} onOpen={actions.open} />
-}
-
 function Content({ entry, active, actions, hasMarks }: MessageProps & { hasMarks: boolean }) {
   const { body, files = [] } = entry
   const text = useEntryText(body, entry)
@@ -91,7 +78,13 @@ function Content({ entry, active, actions, hasMarks }: MessageProps & { hasMarks
       {entry.priority && !isAlarmMessage(entry) && <PriorityLabel priority={entry.priority} />}
       <MessageAlarm entry={entry} tabIndex={active ? 0 : -1}>
         {body !== fileNames(files) && <MessageBody text={text} data={entry.data} />}
-        {files.length > 0 && <Files entry={entry} files={files} active={active} actions={actions} />}
+        {files.length > 0 && (
+          <MessageFiles
+            files={files}
+            tabIndex={active ? 0 : -1}
+            onOpen={(file) => actions.open(file, entry.seq)}
+          />
+        )}
       </MessageAlarm>
       {entry.revision !== undefined && <span className={css.edited}>{t`(edited)`}</span>}
       {hasMarks && <QueuedMarks message={entry} />}

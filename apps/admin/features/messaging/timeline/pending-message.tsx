@@ -130,9 +130,7 @@ export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }
                 {!isAlarmMessage(entry) && <PriorityLabel priority={entry.priority} />}
                 {entry.body !== fileNames(files) && <MessageBody text={text} data={entry.data} />}
               </div>
-              {files.length > 0 && (
-                <MessageFiles files={files} tabIndex={0} mayRemove={false} onOpen={actions.open} />
-              )}
+              {files.length > 0 && <MessageFiles files={files} tabIndex={0} onOpen={actions.open} />}
             </MessageAlarm>
           </>
         )}

@@ -3,13 +3,13 @@ import { decodeText } from '@holdfast/api/client/text-file'
 import type { FileView } from '@holdfast/api/contract/files'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Content, Spinner } from '@patternfly/react-core'
+import { Spinner } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { fetchAtNode } from '../../../lib/failover/current-node.ts'
 import { formatBytes } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
-import css from './files.module.css'
+import css from './viewer.module.css'
 
 /** More than this is for a program that can search in it. */
 const shownBytes = 256 * 1024
@@ -37,11 +37,11 @@ export function TextContent({ file: { id, size } }: { file: FileView }) {
         {text.data}
       </pre>
       {isCut && (
-        <Content component="small">
+        <small>
           <Trans>
             Showing the first {shown} of {total}.
           </Trans>
-        </Content>
+        </small>
       )}
     </div>
   )
