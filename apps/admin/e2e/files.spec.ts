@@ -2,8 +2,11 @@ import { mkdir, readFile, truncate, writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { crc32, deflateSync } from 'node:zlib'
 import type { Locator, Page } from '@playwright/test'
+import { asOwner } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { addChannel, addTalker, chooseAction, message, openChannel, write } from './talk.ts'
+import { countTones, playedTones } from './tones.ts'
+import { doubleTap, drag } from './touch.ts'
 
 const picture = resolve(import.meta.dirname, '../public/icons/icon-512.png')
 const log = {
@@ -21,7 +24,7 @@ const send = (page: Page) => page.getByRole('button', { name: 'Send', exact: tru
 
 /** Width of the picture in a part of the page, once it can be drawn. */
 const widthOf = (part: Locator) =>
-  part.locator('img').evaluate(async (image: HTMLImageElement) => {
+  part.locator('img:visible').evaluate(async (image: HTMLImageElement) => {
     await image.decode()
     return image.naturalWidth
   })
@@ -270,6 +273,7 @@ test('a photo goes without its place, is small in the talk and whole in the view
   const ben = await addTalker(contexts, node, 'Ben Osei')
   const channel = await addChannel(node, { members: [ana.id, ben.id] })
   await openChannel(ana.page, node, channel)
+  await ben.page.addInitScript(countTones)
   await openChannel(ben.page, node, channel)
   const photo = { name: 'pump.jpg', mimeType: 'image/jpeg', buffer: await takePhoto(ana.page) }
   const notes = {
@@ -288,19 +292,31 @@ test('a photo goes without its place, is small in the talk and whole in the view
   expect(await widthOf(small)).toBe(640)
   await small.click()
   const viewer = ben.page.getByRole('dialog')
-  expect(await widthOf(viewer)).toBe(1600)
-  const before = await viewer.locator('img').boundingBox()
+  const desktop = await ben.page.evaluate(() => ({ width: innerWidth, height: innerHeight }))
+  const shown = (name: string) => viewer.locator('.yarl__slide_current').getByRole('img', { name })
+  const box = async (name = 'pump.jpg') => (await shown(name).boundingBox())!
+  const width = async () => Math.round((await box()).width)
+  await expect(shown('pump.jpg')).toHaveJSProperty('naturalWidth', 1600)
+  expect(await viewer.boundingBox()).toEqual({ x: 0, y: 0, ...desktop })
+  await expect(viewer).toContainText('Ana Keller')
+  const fitted = await width()
   await ben.page.keyboard.press('+')
-  await expect
-    .poll(async () => (await viewer.locator('img').boundingBox())?.width)
-    .toBeGreaterThan(1.4 * before!.width)
+  await expect.poll(width).toBe(2 * fitted)
+  await ben.page.keyboard.press('-')
+  await expect.poll(width).toBe(fitted)
+  await ben.page.mouse.move(600, 400)
+  await ben.page.mouse.wheel(0, -200)
+  await expect.poll(width).toBeGreaterThan(fitted)
   const whole = await downloaded(viewer.getByRole('link', { name: 'Download' }))
   expect(whole.includes(place)).toBe(false)
   expect(photo.buffer.includes(whole.subarray(2, 5000))).toBe(true)
   await expectAccessible(ben.page)
-  await ben.page.keyboard.press('ArrowRight')
+  await ben.page.keyboard.press('Escape')
+  await expect(small).toBeFocused()
+  await got.getByRole('button', { name: /^notes.txt/ }).click()
   await expect(viewer).toContainText('<b>14:02</b> Druck fällt')
-  await ben.page.keyboard.press('ArrowRight')
+  await viewer.getByRole('button', { name: 'Close' }).click()
+  await got.getByRole('button', { name: /^noise.wav/ }).click()
   await expect(viewer.locator('audio')).toHaveJSProperty('duration', 1)
   await expect(viewer.locator('audio')).toBeVisible()
   await ben.page.keyboard.press('Escape')
@@ -316,8 +332,116 @@ test('a photo goes without its place, is small in the talk and whole in the view
   expect((await downloaded(viewer.getByRole('link', { name: 'Download' }))).equals(photo.buffer)).toBe(true)
   await ben.page.keyboard.press('Escape')
 
-  await message(ana.page, 'The fault').hover()
-  await ana.page.getByRole('button', { name: 'Remove pump.jpg from the message' }).first().click()
+  await attach(ana.page, [picture])
+  await write(ana.page, channel.name, 'The logo')
+  const logo = message(ben.page, 'The logo').getByRole('button', { name: 'Show icon-512.png' })
+
+  await test.step('keys and buttons step through the photos, mirrored from right to left', async () => {
+    await logo.click()
+    await expect(shown('icon-512.png')).toBeVisible()
+    await ben.page.keyboard.press('ArrowLeft')
+    await expect(shown('pump.jpg')).toBeVisible()
+    await viewer.getByRole('button', { name: 'Next photo' }).click()
+    await expect(shown('icon-512.png')).toBeVisible()
+    await ben.page.keyboard.press('Escape')
+    await ben.page.evaluate(() => document.documentElement.setAttribute('dir', 'rtl'))
+    await logo.click()
+    await expect(shown('icon-512.png')).toBeVisible()
+    await ben.page.keyboard.press('ArrowRight')
+    await expect(shown('pump.jpg')).toBeVisible()
+    expect((await viewer.getByRole('button', { name: 'Next photo' }).boundingBox())!.x).toBeLessThan(100)
+    await ben.page.evaluate(() => document.documentElement.setAttribute('dir', 'ltr'))
+  })
+
+  const banner = ben.page.getByRole('alert').filter({ hasText: 'to acknowledge' })
+  const raise = async (text: string) => {
+    const ack = { withinMs: 600_000, from: 'any' }
+    await asOwner(node, (call) => call('messages.post', { channel: channel.id, text, ack }))
+    await expect(banner).toContainText(text)
+  }
+
+  await test.step('an alarm is seen and heard above the viewer, which gets the focus back', async () => {
+    const tones = await playedTones(ben.page)
+    await raise('Fire')
+    await expect.poll(() => playedTones(ben.page)).toBeGreaterThan(tones)
+    await banner.getByRole('button', { name: 'Acknowledge', exact: true }).click()
+    await expect(banner).toHaveCount(0)
+    await expect(viewer.locator(':focus')).toHaveCount(1)
+    await ben.page.keyboard.press('Escape')
+    await expect(logo).toBeFocused()
+  })
+
+  await test.step('on a phone, fingers swipe, zoom, pan and close, and Back closes', async () => {
+    const { page } = ben
+    await page.setViewportSize({ width: 390, height: 780 })
+    await logo.click()
+    await expect(shown('icon-512.png')).toBeVisible()
+    await drag(page, [
+      [90, 250],
+      [350, 250],
+    ])
+    await expect(shown('pump.jpg')).toBeVisible()
+    await expect.poll(box).toMatchObject({ x: expect.closeTo(0, 0), width: expect.closeTo(390, 0) })
+    await drag(
+      page,
+      [
+        [170, 300],
+        [120, 300],
+      ],
+      [
+        [220, 300],
+        [270, 300],
+      ],
+    )
+    await expect.poll(width).toBeGreaterThan(780)
+    const { x } = await box()
+    await drag(page, [
+      [250, 300],
+      [150, 300],
+    ])
+    await expect.poll(async () => (await box()).x).toBeLessThan(x - 50)
+    await drag(
+      page,
+      [
+        [100, 300],
+        [190, 300],
+      ],
+      [
+        [300, 300],
+        [210, 300],
+      ],
+    )
+    await expect.poll(width).toBe(390)
+    await drag(page, [
+      [200, 200],
+      [200, 600],
+    ])
+    await expect(viewer).toHaveCount(0)
+    await logo.click()
+    await expect(shown('icon-512.png')).toBeVisible()
+    await doubleTap(page, [200, 300])
+    await expect.poll(async () => (await box('icon-512.png')).width).toBeGreaterThan(700)
+    await raise('Smoke')
+    await banner.getByRole('button', { name: 'Acknowledge', exact: true }).press('Enter')
+    await expect(viewer.locator(':focus')).toHaveCount(1)
+    await page.goBack()
+    await expect(viewer).toHaveCount(0)
+    await expect(logo).toBeFocused()
+    await page.setViewportSize(desktop)
+  })
+
+  await test.step('the viewer moves on when its message is deleted', async () => {
+    await logo.click()
+    await expect(shown('icon-512.png')).toBeVisible()
+    await chooseAction(message(ana.page, 'The logo'), 'Delete')
+    await ana.page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
+    await expect(shown('pump.jpg')).toBeVisible()
+    await ben.page.keyboard.press('Escape')
+    await expect(ben.page.locator('article:focus')).toContainText('This message was deleted.')
+  })
+
+  await chooseAction(message(ana.page, 'The fault'), 'Remove a file')
+  await ana.page.getByRole('radio', { name: 'pump.jpg' }).check()
   await ana.page.getByRole('dialog').getByRole('button', { name: 'Remove' }).click()
   await expect(small).toHaveCount(0)
   await expect(got).toContainText('notes.txt')

@@ -38,7 +38,6 @@ const zoom = {
   maxZoom: 8,
   scrollToZoom: true,
   pinchZoomV4: true,
-  doubleClickMaxStops: 1,
   wheelZoomDistanceFactor: 300,
 } as const
 const nothing = () => null
@@ -109,7 +108,10 @@ function Caption({ file: { from, at, name } }: { file: ViewedFile }) {
         <bdi>{authorOf(from).displayName}</bdi>
       </strong>
       <span>
-        <time dateTime={new Date(at).toISOString()}>{formatDateTime(at)}</time> · <bdi>{name}</bdi>
+        <time dir="auto" dateTime={new Date(at).toISOString()}>
+          {formatDateTime(at)}
+        </time>{' '}
+        · <bdi>{name}</bdi>
       </span>
     </p>
   )

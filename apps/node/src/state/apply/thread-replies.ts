@@ -81,7 +81,11 @@ export const deleteWithThread: OnMessage = (applying, operation, on) => {
 }
 
 /** @param reply the row as it was before it was deleted or moved to the channel */
-function unmarkReply(applying: Applying, { channel }: Participant, reply: ThreadRow): void {
+function unmarkReply(
+  applying: Applying,
+  { channel }: Participant,
+  reply: Pick<ThreadRow, 'key' | 'data'>,
+): void {
   const data = dataOf(reply)
   if (data.thread === undefined || !coreSupports(applying.directory, 'threadUnreadCleanup')) return
   const { root, participants = [] } = data.thread
