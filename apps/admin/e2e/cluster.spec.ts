@@ -110,7 +110,7 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
     const code = await invite(page)
     const joining = await context.newPage()
     await joining.goto(third.url)
-    await joining.getByLabel('Join a cluster').check()
+    await joining.getByLabel('Join a facility').check()
     await expectAccessible(joining)
     await joining.getByLabel('Set-up code').fill(third.setupCode ?? '')
     await joining.getByRole('button', { name: 'Continue' }).click()

@@ -12,23 +12,27 @@ export const pageHelp: Readonly<Record<string, string>> = {
   [paths.people()]: 'operating/people-and-devices',
   [paths.devices()]: 'operating/people-and-devices',
   [paths.channels()]: 'concepts/channels',
-  [paths.storedFiles()]: 'concepts/channels',
   [paths.alerts()]: 'operating/monitoring#alerts',
   [paths.security()]: 'operating/security#security-report',
   [paths.audit()]: 'concepts/audit',
-  [paths.directory()]: 'operating/directory',
-  [paths.singleSignOn()]: 'operating/single-sign-on',
-  [paths.import()]: 'operating/import',
   [paths.equipment()]: 'operating/equipment',
+  [paths.account()]: 'using/account',
 }
 
 export const settingsHelp: Readonly<Record<SettingsTab, string>> = {
   facility: 'operating/security',
-  node: 'operating/discovery',
-  clock: 'operating/clock',
+  retention: 'concepts/channels',
+  files: 'concepts/channels',
+  clients: 'operating/security',
+  import: 'operating/import',
+  'sign-in': 'operating/sign-in',
+  'second-factor': 'operating/sign-in#second-factor',
+  devices: 'operating/people-and-devices',
+  directory: 'operating/directory',
+  'single-sign-on': 'operating/single-sign-on',
+  programs: 'operating/integrations',
   certificates: 'operating/names',
   grants: 'concepts/roles#grants-for-scripts',
-  account: 'using/account',
 }
 
 export const securityHelp: Readonly<Record<SecurityFinding['check'], string>> = {

@@ -2,7 +2,22 @@
 const withId = (path: string, id?: string) =>
   id === undefined ? path : `${path}?id=${encodeURIComponent(id)}`
 
-export const settingsTabs = ['facility', 'node', 'clock', 'certificates', 'grants', 'account'] as const
+/** The sections of Settings, in order. */
+export const settingsTabs = [
+  'facility',
+  'retention',
+  'files',
+  'clients',
+  'import',
+  'sign-in',
+  'second-factor',
+  'devices',
+  'directory',
+  'single-sign-on',
+  'certificates',
+  'programs',
+  'grants',
+] as const
 export type SettingsTab = (typeof settingsTabs)[number]
 
 export const paths = {
@@ -12,6 +27,8 @@ export const paths = {
   /** All nodes, or one node's page by its name. */
   nodes: (node?: string, tab?: string) =>
     node === undefined || tab === undefined ? withId('/nodes', node) : `${withId('/nodes', node)}&tab=${tab}`,
+  /** A tab of the node that serves the page. */
+  ownNode: (tab: string) => `/nodes?tab=${tab}`,
   /** The token is in the fragment, which browsers send neither to the node nor in a Referer. */
   confirmNetwork: (token: string) => `/confirm-network#${token}`,
   alerts: (tab?: 'notifications') => (tab === undefined ? '/alerts' : `/alerts?tab=${tab}`),
@@ -47,16 +64,14 @@ export const paths = {
   account: () => '/account',
   presence: () => '/presence',
   people: (person?: string) => withId('/people', person),
-  directory: () => '/directory',
-  singleSignOn: () => '/single-sign-on',
-  import: () => '/import',
   /** All equipment, or the page of 1 source by its ID. */
   equipment: (source?: string) => withId('/equipment', source),
   devices: (device?: string) => withId('/devices', device),
   /** Opens the approval dialog of a pending device. */
   approveDevice: (device: string) => `${withId('/devices', device)}&approve=1`,
   channels: (channel?: string) => withId('/channels', channel),
-  storedFiles: (file?: string) => withId('/stored-files', file),
+  storedFiles: (file?: string) =>
+    `/channels?tab=files${file === undefined ? '' : `&id=${encodeURIComponent(file)}`}`,
   audit: (seq?: number) => withId('/audit', seq?.toString()),
   settings: (tab?: SettingsTab) => (tab === undefined ? '/settings' : `/settings?tab=${tab}`),
   /** How each system learns to trust the facility's CA; for everybody. The code says whose browser it is. */

@@ -1,15 +1,11 @@
 import { type Action, allowed, type Role } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
-import { AddressBookIcon } from '@patternfly/react-icons/dist/esm/icons/address-book-icon'
-import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
 import { CogIcon } from '@patternfly/react-icons/dist/esm/icons/cog-icon'
 import { CommentsIcon } from '@patternfly/react-icons/dist/esm/icons/comments-icon'
 import { DatabaseIcon } from '@patternfly/react-icons/dist/esm/icons/database-icon'
-import { FileImportIcon } from '@patternfly/react-icons/dist/esm/icons/file-import-icon'
-import { FolderOpenIcon } from '@patternfly/react-icons/dist/esm/icons/folder-open-icon'
 import { HashtagIcon } from '@patternfly/react-icons/dist/esm/icons/hashtag-icon'
+import { HeartbeatIcon } from '@patternfly/react-icons/dist/esm/icons/heartbeat-icon'
 import { HistoryIcon } from '@patternfly/react-icons/dist/esm/icons/history-icon'
-import { KeyIcon } from '@patternfly/react-icons/dist/esm/icons/key-icon'
 import { LaptopIcon } from '@patternfly/react-icons/dist/esm/icons/laptop-icon'
 import { PlugIcon } from '@patternfly/react-icons/dist/esm/icons/plug-icon'
 import { ServerIcon } from '@patternfly/react-icons/dist/esm/icons/server-icon'
@@ -19,7 +15,7 @@ import { TachometerAltIcon } from '@patternfly/react-icons/dist/esm/icons/tachom
 import { UserCheckIcon } from '@patternfly/react-icons/dist/esm/icons/user-check-icon'
 import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
 import type { ComponentType } from 'react'
-import { paths } from '../lib/paths.ts'
+import { paths, type SettingsTab, settingsTabs } from '../lib/paths.ts'
 
 interface Entry {
   path: string
@@ -35,7 +31,7 @@ const groups: { title: string | null; entries: Entry[] }[] = [
     title: null,
     entries: [
       { path: paths.overview(), title: t`Overview`, icon: TachometerAltIcon, action: 'overview.status' },
-      { path: paths.alerts(), title: t`Alerts`, icon: BellIcon, action: 'alerts.list' },
+      { path: paths.alerts(), title: t`System health`, icon: HeartbeatIcon, action: 'alerts.list' },
       { path: paths.messages(), title: t`Messages`, icon: CommentsIcon, action: 'frame.send' },
     ],
   },
@@ -44,9 +40,7 @@ const groups: { title: string | null; entries: Entry[] }[] = [
     entries: [
       { path: paths.people(), title: t`People & groups`, icon: UsersIcon, action: 'people.get' },
       { path: paths.presence(), title: t`Presence`, icon: UserCheckIcon, action: 'presence.list' },
-      { path: paths.devices(), title: t`Devices`, icon: LaptopIcon, action: 'devices.list' },
-      { path: paths.directory(), title: t`Directory`, icon: AddressBookIcon, action: 'ldap.get' },
-      { path: paths.singleSignOn(), title: t`Single sign-on`, icon: KeyIcon, action: 'oidc.get' },
+      { path: paths.devices(), title: t`User devices`, icon: LaptopIcon, action: 'devices.list' },
     ],
   },
   {
@@ -54,8 +48,6 @@ const groups: { title: string | null; entries: Entry[] }[] = [
     entries: [
       { path: paths.channels(), title: t`Channels`, icon: HashtagIcon, action: 'channels.listAll' },
       { path: paths.equipment(), title: t`Equipment`, icon: PlugIcon, action: 'tokens.list' },
-      { path: paths.storedFiles(), title: t`Files`, icon: FolderOpenIcon, action: 'storedFiles.list' },
-      { path: paths.import(), title: t`Import`, icon: FileImportIcon, action: 'imports.list' },
     ],
   },
   {
@@ -71,6 +63,23 @@ const groups: { title: string | null; entries: Entry[] }[] = [
   },
 ]
 
+/** The action that shows each section of Settings. */
+export const settingsActions: Record<SettingsTab, Action> = {
+  facility: 'settings.get',
+  retention: 'settings.get',
+  files: 'settings.get',
+  clients: 'settings.get',
+  import: 'imports.list',
+  'sign-in': 'settings.get',
+  'second-factor': 'settings.get',
+  devices: 'settings.get',
+  directory: 'ldap.get',
+  'single-sign-on': 'oidc.get',
+  certificates: 'auth.me',
+  programs: 'settings.get',
+  grants: 'grants.list',
+}
+
 /** The groups of the sidebar that `role` has anything in. */
 export function navigationFor(role: Role, accountRole = role) {
   return groups
@@ -83,13 +92,17 @@ export function navigationFor(role: Role, accountRole = role) {
     .filter((group) => group.entries.length > 0)
 }
 
-/** The action that shows the page at `path`; null for a page that everybody has. */
-export function actionOfPage(path: string): Action | null {
+/** The action that shows the page or the section of Settings at `address`; null for a page that everybody has. */
+export function actionOfPage(address: string): Action | null {
+  const [path, search] = address.split('?')
+  const tab = new URLSearchParams(search).get('tab')
+  const section = path === paths.settings() ? settingsTabs.find((each) => each === tab) : undefined
+  if (section !== undefined) return settingsActions[section]
   return groups.flatMap((group) => group.entries).find((entry) => entry.path === path)?.action ?? null
 }
 
 /** Where somebody of this role begins: the node's state for staff, the messages for everybody else. */
 export function homeOf(role: Role): string {
   if (allowed('overview.status', role)) return paths.overview()
-  return allowed('frame.send', role) ? paths.messages() : paths.settings()
+  return allowed('frame.send', role) ? paths.messages() : paths.account()
 }

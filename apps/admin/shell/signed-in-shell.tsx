@@ -33,7 +33,7 @@ import { UrgentAlert } from './urgent-alert.tsx'
 const sessionCheckMs = 30_000
 
 /** The page that was asked for. */
-const here = () => `${window.location.pathname}${window.location.search}`
+const here = () => `${window.location.pathname}${window.location.search}${window.location.hash}`
 
 function forgetResults(): void {
   queryClient.clear()

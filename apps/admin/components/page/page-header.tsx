@@ -16,17 +16,19 @@ interface PageHeaderProps {
   actions?: ReactNode
   /** A section of the manual; by default the one for the page's path. */
   help?: string
+  /** The header of a section of Settings, below the page's own heading. */
+  isSection?: boolean
 }
 
 /** Title, purpose and main actions of a page: the same place on every page. */
-export function PageHeader({ title, description, status, actions, help }: PageHeaderProps) {
+export function PageHeader({ title, description, status, actions, help, isSection }: PageHeaderProps) {
   const pathname = usePathname()
   const section = help ?? pageHelp[pathname]
   return (
     <div className={css.header}>
       <div className={css.text}>
         <div className={css.title}>
-          <h1>{title}</h1>
+          {isSection ? <h2>{title}</h2> : <h1>{title}</h1>}
           {status}
           {section !== undefined && (
             <HelpLink section={section}>

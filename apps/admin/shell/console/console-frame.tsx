@@ -1,7 +1,7 @@
 'use client'
 
 import { isStaff } from '@holdfast/api/contract/permissions/facts'
-import { allowed, type Role } from '@holdfast/api/contract/policy'
+import { type Action, allowed, type Role } from '@holdfast/api/contract/policy'
 import { ph, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Bullseye, EmptyState, EmptyStateBody, PageSection, Spinner } from '@patternfly/react-core'
@@ -16,6 +16,8 @@ import { useSignOut } from '../../features/identity/sign-out/use-sign-out.ts'
 import { InboxDrawer } from '../../features/messaging/notices/inbox-drawer.tsx'
 import { useInbox } from '../../features/messaging/notices/use-inbox.ts'
 import { useRouter } from '../../lib/failover/use-router.ts'
+import { currentAddressOf } from '../../lib/navigation/moved-addresses.ts'
+import { usePageQuery } from '../../lib/navigation/page-query.ts'
 import { paths } from '../../lib/paths.ts'
 import { roleTitles } from '../../lib/text/role-titles.ts'
 import { AuthorDisc } from '../../live/people/author.tsx'
@@ -69,14 +71,16 @@ export function ConsoleFrame({ children }: { children?: ReactNode }) {
     ),
   }
   const may = useAllowed()
-  const action = actionOfPage(page)
+  const search = `?${usePageQuery()}`
+  const action = actionOfPage(page + search)
   const isGated = deviceMissing || factorDue?.isOver === true
   const redirectsHome = page === paths.overview() && !isGated && action !== null && !may(action)
+  const redirect = redirectsHome ? homeOf(role) : currentAddressOf(page, search, window.location.hash)
   useEffect(() => {
-    if (redirectsHome) router.replace(homeOf(role))
-  }, [redirectsHome, role, router])
+    if (redirect !== null) router.replace(redirect)
+  }, [redirect, router])
   // No frame: the redirect would close a menu or the inbox that the user opened in it.
-  if (redirectsHome) return <PageLoading />
+  if (redirect !== null) return <PageLoading />
   const content = (
     <Suspense fallback={<PageLoading />}>
       {deviceMissing ? (
@@ -84,7 +88,7 @@ export function ConsoleFrame({ children }: { children?: ReactNode }) {
       ) : factorDue?.isOver ? (
         <FactorGate due={factorDue} />
       ) : (
-        <PageGate page={page} role={role}>
+        <PageGate action={action} role={role}>
           {children}
         </PageGate>
       )}
@@ -116,10 +120,9 @@ function PageLoading() {
 }
 
 /** Shows a page only to roles that have it. The node decides anyway. */
-function PageGate({ page, role, children }: { page: string; role: Role; children: ReactNode }) {
+function PageGate({ action, role, children }: { action: Action | null; role: Role; children: ReactNode }) {
   const may = useAllowed()
   const { accountRole = role } = useSession()
-  const action = actionOfPage(page)
   const isRefused = action !== null && !may(action)
   if (isRefused)
     return (

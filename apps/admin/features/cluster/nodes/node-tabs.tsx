@@ -1,6 +1,7 @@
 import type { Action } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
 import type { ComponentType } from 'react'
+import { DiscoveryTab } from '../../network/discovery/discovery-tab.tsx'
 import { NetworkTab } from '../../operations/machine/network-tab.tsx'
 import { PowerTab } from '../../operations/machine/power-tab.tsx'
 import { TimeTab } from '../../operations/machine/time-tab.tsx'
@@ -61,10 +62,17 @@ export const nodeTabs: NodeTab[] = [
     Content: NetworkTab,
   },
   {
+    key: 'discovery',
+    title: t`Discovery`,
+    action: 'settings.node',
+    help: 'operating/discovery',
+    Content: DiscoveryTab,
+  },
+  {
     key: 'time',
     title: t`Time`,
-    action: 'machine.timeServers',
-    help: 'operating/node-network#time-servers',
+    action: 'time.read',
+    help: 'operating/clock',
     Content: TimeTab,
   },
   { key: 'logs', title: t`Logs`, action: 'nodeLogs.read', help: 'operating/node-logs#log', Content: LogsTab },

@@ -181,7 +181,10 @@ export function DevicesPage() {
         </Stack>
       }
     >
-      <PageHeader title={t`Devices`} description={t`Enrolled devices, and when each was last connected.`} />
+      <PageHeader
+        title={t`User devices`}
+        description={t`Enrolled devices, and when each was last connected.`}
+      />
       <PageSection hasBodyWrapper={false}>
         <Stack hasGutter>
           {(pending.data?.total ?? 0) > 0 && pending.data && (

@@ -10,6 +10,7 @@ import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { PageHeader } from '../../../components/page/page-header.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
+import { settingsHelp } from '../../../lib/help.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { DirectoryForm } from './directory-form.tsx'
 import { SyncCard } from './sync-card.tsx'
@@ -29,6 +30,8 @@ export function DirectoryPage() {
   return (
     <>
       <PageHeader
+        isSection
+        help={settingsHelp.directory}
         title={t`Directory`}
         description={t`Sign-in and groups from Active Directory or LDAP.`}
         status={settings && <StatusLabel status="active">{isOn ? t`On` : t`Off`}</StatusLabel>}

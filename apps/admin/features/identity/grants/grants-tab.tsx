@@ -3,7 +3,7 @@
 import type { GrantView } from '@holdfast/api/contract/grants'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Card, CardBody, CardTitle, Content } from '@patternfly/react-core'
+import { Button, Card, CardBody, Content } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
@@ -38,9 +38,6 @@ export function GrantsTab() {
   const [revoking, setRevoking] = useState<GrantView | null>(null)
   return (
     <Card>
-      <CardTitle component="h2">
-        <Trans>Script approvals</Trans>
-      </CardTitle>
       <CardBody>
         <Content component="p">
           <Trans>

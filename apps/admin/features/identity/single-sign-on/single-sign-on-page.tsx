@@ -22,6 +22,7 @@ import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { PageHeader } from '../../../components/page/page-header.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
+import { settingsHelp } from '../../../lib/help.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { ProviderForm } from './provider-form.tsx'
 
@@ -40,6 +41,8 @@ export function SingleSignOnPage() {
   return (
     <>
       <PageHeader
+        isSection
+        help={settingsHelp['single-sign-on']}
         title={t`Single sign-on`}
         description={t`Sign-in through an OpenID Connect provider.`}
         status={status && <StatusLabel status="active">{isOn ? t`On` : t`Off`}</StatusLabel>}

@@ -11,6 +11,7 @@ import { type Column, DataTable } from '../../../components/tables/data-table.ts
 import { trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
 import { formatBytes, formatDateTime } from '../../../lib/format.ts'
+import { settingsHelp } from '../../../lib/help.ts'
 import { useSelectedId } from '../../../lib/navigation/use-selected-id.ts'
 import { ExportUpload } from './export-upload.tsx'
 import { ImportDetail } from './import-detail.tsx'
@@ -47,6 +48,8 @@ export function ImportPage() {
   return (
     <>
       <PageHeader
+        isSection
+        help={settingsHelp.import}
         title={t`Import`}
         description={t`People, channels and history from Mattermost, Slack or Rocket.Chat.`}
       />

@@ -191,7 +191,7 @@ function Code({ made: { name, code }, onClose }: { made: Made; onClose: () => vo
           <CopyableText text={code} label={t`join code`} isWrapped />
           <Content component="p">
             <Trans>
-              Open the new node in a browser, choose “Join a cluster” and paste the code. Or run this command
+              Open the new node in a browser, choose “Join a facility” and paste the code. Or run this command
               on the new node while it is stopped and not yet set up:
             </Trans>
           </Content>

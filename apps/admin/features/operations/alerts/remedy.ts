@@ -27,7 +27,7 @@ function remedyPage({ code, node }: Subject): PageLink {
     return { label: t`Review channels`, path: paths.channels() }
   if (base.startsWith('site-certificate'))
     return { label: t`Open certificates`, path: paths.settings('certificates') }
-  if (base.startsWith('directory-')) return { label: t`Open directory`, path: paths.directory() }
+  if (base.startsWith('directory-')) return { label: t`Open directory`, path: paths.settings('directory') }
   if (base.startsWith('shared-address'))
     return { label: t`Open nodes`, path: `${paths.nodes()}?view=availability` }
   if (clusterCodes.test(base)) return { label: t`Open nodes`, path: paths.nodes() }
@@ -38,7 +38,7 @@ function remedyPage({ code, node }: Subject): PageLink {
     case 'card-replaced':
       return { label: t`Open node`, path: paths.nodes(node, 'network') }
     case 'clock':
-      return { label: t`Open clock`, path: paths.settings('clock') }
+      return { label: t`Open clock`, path: paths.nodes(node, 'time') }
     case 'certificate':
     case 'foreign-names':
       return { label: t`Open certificates`, path: paths.settings('certificates') }
@@ -48,7 +48,7 @@ function remedyPage({ code, node }: Subject): PageLink {
     case 'device-session-ending':
       return { label: t`Open device`, path: paths.devices(code.split(':')[1]) }
     case 'devices-offline':
-      return { label: t`Open devices`, path: `${paths.devices()}?filter=offline` }
+      return { label: t`Open user devices`, path: `${paths.devices()}?filter=offline` }
     case 'disk-key-unsaved':
     case 'disk-unlock':
       return { label: t`Open security`, path: paths.security() }
@@ -80,7 +80,7 @@ function remedyPage({ code, node }: Subject): PageLink {
 /** Null if the role may not open the page. */
 export function remedyOf(alert: Subject, role: Role): PageLink | null {
   const page = remedyPage(alert)
-  const action = actionOfPage(page.path.split('?', 1)[0] ?? '')
+  const action = actionOfPage(page.path)
   return action === null || allowed(action, role) ? page : null
 }
 

@@ -18,6 +18,7 @@ import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
 import { formatDateTime } from '../../../lib/format.ts'
 import { useAllowed } from '../../../session/use-session.ts'
+import { ClockCard } from './clock-card.tsx'
 import { listText } from './list-text.ts'
 import { PlatformNotice } from './platform-notice.tsx'
 
@@ -32,8 +33,18 @@ function statusOf({ status, servers, current }: TimeServersView) {
   return status === 'none' ? t`Unknown` : t`Not synchronised`
 }
 
-/** The time servers of a node's machine, and their status. */
+/** A node's clock and time servers. */
 export function TimeTab({ node }: { node: string }) {
+  const may = useAllowed()
+  return (
+    <Stack hasGutter>
+      <ClockCard />
+      {may('machine.timeServers') && <TimeServersCard node={node} />}
+    </Stack>
+  )
+}
+
+function TimeServersCard({ node }: { node: string }) {
   const time = useQuery(trpc.machine.timeServers.queryOptions({ node }, polling(refetchMs)))
   const view = time.data
   if (view === undefined)

@@ -78,7 +78,7 @@ export function nextSteps(known: Known): NextStep[] {
       action: 'discovery.dns',
       title: t`Add the facility’s names to your DNS`,
       text: t`Passkeys work only by name, and a name survives a change of address.`,
-      path: paths.settings('node'),
+      path: paths.ownNode('discovery'),
       markAs: 'dns',
     },
     {

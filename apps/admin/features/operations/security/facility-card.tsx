@@ -45,7 +45,7 @@ export function FacilityCard({ report: { facts, findings } }: { report: Security
       actions={{
         ca: certificates,
         'second-factors': may('settings.update') && (
-          <Link href={paths.settings('facility')}>{t`Open policy`}</Link>
+          <Link href={paths.settings('second-factor')}>{t`Open settings`}</Link>
         ),
         'audit-forwarding': <Link href={paths.audit()}>{t`Open audit log`}</Link>,
       }}

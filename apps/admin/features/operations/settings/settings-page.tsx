@@ -1,92 +1,110 @@
 'use client'
 
 import { t } from '@lingui/core/macro'
-import { PageSection, Tab, TabContent, Tabs, TabTitleText } from '@patternfly/react-core'
-import { useRouter } from 'next/navigation'
-import { type ReactNode, useEffect } from 'react'
-import { confirmLeave } from '../../../components/dialogs/unsaved-changes.ts'
+import { PageSection } from '@patternfly/react-core'
+import { ArrowLeftIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-left-icon'
+import { type MouseEvent, useEffect, useRef } from 'react'
+import { useIsPhone } from '../../../components/hooks/use-media.ts'
 import { PageHeader } from '../../../components/page/page-header.tsx'
 import { settingsHelp } from '../../../lib/help.ts'
 import { changeQuery, usePageQuery } from '../../../lib/navigation/page-query.ts'
 import { paths, type SettingsTab, settingsTabs } from '../../../lib/paths.ts'
+import { settingsActions } from '../../../session/navigation.ts'
 import { useAllowed } from '../../../session/use-session.ts'
-import { AccountTab } from '../../identity/account/account-tab.tsx'
-import { GrantsTab } from '../../identity/grants/grants-tab.tsx'
-import { CertificatesTab } from '../../network/ca/certificates-tab.tsx'
-import { ClockCard } from './clock-card.tsx'
-import { FacilityTab } from './facility-tab.tsx'
-import { NodeTab } from './node-tab.tsx'
+import { sectionGroups, sections } from './sections.tsx'
+import css from './settings-page.module.css'
 
-const tabs: Record<SettingsTab, { title: string; action: string; content: () => ReactNode }> = {
-  facility: { title: t`Facility policy`, action: 'settings.get', content: () => <FacilityTab /> },
-  node: { title: t`Discovery`, action: 'settings.node', content: () => <NodeTab /> },
-  clock: { title: t`Clock`, action: 'time.read', content: () => <ClockCard /> },
-  certificates: { title: t`Certificates`, action: 'auth.me', content: () => <CertificatesTab /> },
-  grants: { title: t`Script approvals`, action: 'grants.list', content: () => <GrantsTab /> },
-  account: { title: t`My account`, action: 'auth.me', content: () => <AccountTab /> },
+/** `LeaveDialog` has already intercepted the click if there is unsaved input. */
+function follow(event: MouseEvent<HTMLAnchorElement>): void {
+  if (event.ctrlKey || event.metaKey || event.shiftKey) return
+  event.preventDefault()
+  if (event.currentTarget.search !== window.location.search) changeQuery(event.currentTarget.href)
 }
 
-/** Former tabs, for bookmarks. */
-const movedTabs = new Map([
-  ['backups', paths.backups()],
-  ['tokens', paths.equipment()],
-  ['updates', paths.updates()],
-])
-
-const contentId = (tab: SettingsTab) => `settings-${tab}`
-
-/** Settings by subject; the tab stands in the address, so that it can be linked and survives a reload. */
+/** The list of sections beside the open one. A narrow window shows either the list or a section. */
 export function SettingsPage() {
-  const router = useRouter()
-  const query = usePageQuery()
   const may = useAllowed()
-  const shown = settingsTabs.filter((tab) => may(tabs[tab].action))
-  const active = shown.find((tab) => tab === query.get('tab')) ?? shown[0] ?? 'account'
-  const moved = movedTabs.get(query.get('tab') ?? '')
+  const wanted = usePageQuery().get('tab')
+  const isWide = !useIsPhone()
+  const shown = settingsTabs.filter((tab) => may(settingsActions[tab]))
+  const active = shown.find((tab) => tab === wanted) ?? (isWide || shown.length === 1 ? shown[0] : undefined)
+  // With the section in the address, narrowing the window does not close it and discard its input.
   useEffect(() => {
-    if (moved !== undefined) router.replace(moved)
-  }, [moved, router])
-  if (moved !== undefined) return null
+    if (active !== undefined && active !== wanted)
+      changeQuery(paths.settings(active) + window.location.hash, { replace: true })
+  }, [active, wanted])
+  const showsList = isWide || active === undefined
+  const heading = useRef<HTMLHeadingElement>(null)
+  const previous = useRef(active)
+  useEffect(() => {
+    if (previous.current === active) return
+    previous.current = active
+    heading.current?.scrollIntoView({ block: 'nearest' })
+    // The link that had the focus is gone in a narrow window.
+    if (document.activeElement === document.body) heading.current?.focus()
+  }, [active])
   return (
-    <>
-      <PageHeader
-        title={t`Settings`}
-        help={settingsHelp[active]}
-        description={t`Manage the facility policy, certificates and your account.`}
-      />
-      <PageSection hasBodyWrapper={false} type="tabs">
-        <Tabs
-          activeKey={active}
-          onSelect={(_event, key) => {
-            const tab = settingsTabs.find((each) => each === key)
-            if (tab !== active) confirmLeave(() => changeQuery(paths.settings(tab), { replace: true }))
-          }}
-          aria-label={t`Settings`}
-          usePageInsets
-        >
-          {shown.map((tab) => (
-            <Tab
-              key={tab}
-              eventKey={tab}
-              title={<TabTitleText>{tabs[tab].title}</TabTitleText>}
-              tabContentId={contentId(tab)}
-            />
-          ))}
-        </Tabs>
-      </PageSection>
-      <PageSection hasBodyWrapper={false}>
-        {shown.map((tab) => (
-          <TabContent
-            key={tab}
-            id={contentId(tab)}
-            eventKey={tab}
-            activeKey={active}
-            aria-label={tabs[tab].title}
-          >
-            {tab === active && tabs[tab].content()}
-          </TabContent>
-        ))}
-      </PageSection>
-    </>
+    <div className={css.page}>
+      <div className={css.side}>
+        <h1 ref={heading} tabIndex={-1}>
+          {showsList || shown.length === 1 ? (
+            t`Settings`
+          ) : (
+            <a href={paths.settings()} onClick={follow}>
+              <ArrowLeftIcon className="pf-v6-m-mirror-inline-rtl" />
+              {t`Settings`}
+            </a>
+          )}
+        </h1>
+        {showsList && <SectionList shown={shown} active={active} />}
+      </div>
+      {active !== undefined && <Section key={active} tab={active} />}
+    </div>
+  )
+}
+
+function SectionList({ shown, active }: { shown: SettingsTab[]; active: SettingsTab | undefined }) {
+  return (
+    <nav aria-label={t`Settings`}>
+      {Object.entries(sectionGroups).map(([group, title]) => {
+        const tabs = shown.filter((tab) => sections[tab].group === group)
+        return (
+          tabs.length > 0 && (
+            <div key={group}>
+              <p aria-hidden="true">{title}</p>
+              <ul aria-label={title}>
+                {tabs.map((tab) => (
+                  <li key={tab}>
+                    <a
+                      href={paths.settings(tab)}
+                      aria-current={tab === active ? 'page' : undefined}
+                      onClick={follow}
+                    >
+                      {sections[tab].title}
+                    </a>
+                  </li>
+                ))}
+              </ul>
+            </div>
+          )
+        )
+      })}
+    </nav>
+  )
+}
+
+function Section({ tab }: { tab: SettingsTab }) {
+  const { title, content, hasOwnHeader } = sections[tab]
+  return (
+    <div className={css.section}>
+      {hasOwnHeader ? (
+        content
+      ) : (
+        <>
+          <PageHeader isSection title={title} help={settingsHelp[tab]} />
+          <PageSection hasBodyWrapper={false}>{content}</PageSection>
+        </>
+      )}
+    </div>
   )
 }

@@ -20,8 +20,8 @@ const modes = [
   },
   {
     value: 'join',
-    label: t`Join a cluster`,
-    description: t`Add this node to an existing facility.`,
+    label: t`Join a facility`,
+    description: t`Add this node to an existing facility, as a cluster member, edge node, relay or gateway.`,
   },
   {
     value: 'restore',

@@ -42,7 +42,7 @@ async function invite(flags: RemoteFlags & { minutes: number }): Promise<void> {
     after: [
       'Run this on the new node, while its service is stopped:',
       '  holdfast cluster join --data DIR --node NAME     (prompts for the code)',
-      'or open the new node in a browser, choose “Join a cluster”, and paste the code there.',
+      'or open the new node in a browser, choose “Join a facility”, and paste the code there.',
       `To revoke it: holdfast cluster revoke-invitation ${made.id}`,
     ],
   })

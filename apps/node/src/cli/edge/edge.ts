@@ -161,7 +161,7 @@ async function invite(name: string, flags: InviteFlags): Promise<void> {
       ...(cost === null ? [] : [`Estimated traffic: ${costText(cost)}.`]),
       'Run this on the new node, while its service is stopped:',
       `  holdfast edge join --data DIR --node ${name}     (prompts for the code)`,
-      'or open the new node in a browser, choose “Join a cluster”, and paste the code there.',
+      'or open the new node in a browser, choose “Join a facility”, and paste the code there.',
       `To revoke the invitation: holdfast edge remove ${name}`,
     ],
   })

@@ -99,8 +99,8 @@ function Invitation({ made, onClose }: { made: InvitationMade; onClose: () => vo
       <StackItem>
         <Content component="p">
           <Trans>
-            Open the new node in a browser, choose “Join a cluster” and paste the code. Or run this command on
-            the new node while its service is stopped, and enter the code when prompted:
+            Open the new node in a browser, choose “Join a facility” and paste the code. Or run this command
+            on the new node while its service is stopped, and enter the code when prompted:
           </Trans>
         </Content>
         <CopyableText text={command} label={t`command`} isWrapped />

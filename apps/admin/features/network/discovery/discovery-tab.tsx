@@ -7,13 +7,13 @@ import { useQuery } from '@tanstack/react-query'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { useAllowed } from '../../../session/use-session.ts'
-import { DiscoveryForm } from '../../network/discovery/discovery-form.tsx'
-import { DnsCard } from '../../network/discovery/dns-card.tsx'
-import { InterfacesTable } from '../../network/discovery/interfaces-table.tsx'
-import { PeersTable } from '../../network/discovery/peers-table.tsx'
+import { DiscoveryForm } from './discovery-form.tsx'
+import { DnsCard } from './dns-card.tsx'
+import { InterfacesTable } from './interfaces-table.tsx'
+import { PeersTable } from './peers-table.tsx'
 
 /** How this node makes itself known on the LAN, and which nodes it has found. */
-export function NodeTab() {
+export function DiscoveryTab() {
   const may = useAllowed()
   const node = useQuery(trpc.settings.node.queryOptions())
   const mayChange = may('settings.updateNode')

@@ -28,7 +28,7 @@ function targetText({ target }: AlertRuleView): string {
   return target.channel === null ? t`A channel that you are not in` : `#${target.channel.name}`
 }
 
-export function NotificationsTab() {
+export function DeliveryTab() {
   const toasts = useToasts()
   const { data: config, error, refetch } = useQuery(trpc.alerts.config.queryOptions())
   const open = useAlerts().data?.alerts
@@ -92,7 +92,7 @@ export function NotificationsTab() {
         >{t`Add rule`}</Button>
       </Flex>
       <DataTable
-        label={t`Notification rules`}
+        label={t`Delivery rules`}
         columns={columns}
         rows={config?.rules}
         rowKey={(row) => row.id}

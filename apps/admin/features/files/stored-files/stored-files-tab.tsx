@@ -2,22 +2,11 @@
 
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import {
-  PageSection,
-  Skeleton,
-  Stack,
-  StackItem,
-  Tab,
-  TabContent,
-  Tabs,
-  TabTitleText,
-  Title,
-} from '@patternfly/react-core'
+import { Flex, Skeleton, Stack, StackItem, Title, ToggleGroup, ToggleGroupItem } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
 import { DetailDrawer } from '../../../components/details/detail-drawer.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
-import { PageHeader } from '../../../components/page/page-header.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { formatBytes } from '../../../lib/format.ts'
@@ -32,14 +21,14 @@ import { LargestFiles } from './largest-files.tsx'
 import { NodesFiles } from './nodes-files.tsx'
 import { UsageTable } from './usage-table.tsx'
 
-const tabs = { files: t`Files`, channels: t`Channels`, people: t`People`, nodes: t`Nodes` }
-type TabKey = keyof typeof tabs
+const views = { files: t`Files`, channels: t`Channels`, people: t`People`, nodes: t`Nodes` }
+type View = keyof typeof views
 
-/** What the files of messages take, whose they are, and on which nodes they lie. */
-export function StoredFilesPage() {
+/** The files of messages, and their disk use by channel, person and node. */
+export function StoredFilesTab({ frame }: { frame: (content: ReactNode) => ReactNode }) {
   const may = useAllowed()
   const [selectedId, select] = useSelectedId()
-  const [tab, setTab] = useState<TabKey>('files')
+  const [view, setView] = useState<View>('files')
   const usage = useQuery(trpc.storedFiles.usage.queryOptions())
   const detail = useQuery(
     trpc.storedFiles.get.queryOptions({ id: selectedId ?? '' }, { enabled: selectedId !== null }),
@@ -51,11 +40,12 @@ export function StoredFilesPage() {
   )
   const file = detail.data
   const { channels = [], people = [], channelBytes = null, personBytes = null } = usage.data ?? {}
-  const panels: Record<TabKey, ReactNode> = {
+  const panels: Record<View, ReactNode> = {
     files: (
       <Stack hasGutter>
         {held.data !== undefined && <HeldFiles files={held.data} onOpen={(row) => select(row.id)} />}
         <LargestFiles selectedId={selectedId} onSelect={select} />
+        <p className="hf-subtle">{t`A file’s name is visible only to people who can read the file.`}</p>
       </Stack>
     ),
     channels: (
@@ -86,42 +76,31 @@ export function StoredFilesPage() {
         </Stack>
       }
     >
-      <PageHeader
-        title={t`Files`}
-        description={t`Files attached to messages. A file’s name is visible only to people who can read the file.`}
-        status={
-          usage.data && (
-            <span className="hf-subtle">
-              {t`${{ size: formatBytes(usage.data.bytes) }} in ${plural({ count: usage.data.files }, { one: '# file', other: '# files' })}`}
-            </span>
-          )
-        }
-      />
-      <PageSection hasBodyWrapper={false} type="tabs">
-        <Tabs
-          activeKey={tab}
-          aria-label={t`File views`}
-          onSelect={(_event, key) => {
-            setTab(key as TabKey)
-            select(null)
-          }}
-        >
-          {Object.entries(tabs).map(([key, title]) => (
-            <Tab
-              key={key}
-              eventKey={key}
-              tabContentId={`panel-${key}`}
-              title={<TabTitleText>{title}</TabTitleText>}
-            />
-          ))}
-        </Tabs>
-      </PageSection>
-      <PageSection hasBodyWrapper={false}>
-        <TabContent id={`panel-${tab}`} eventKey={tab} activeKey={tab} aria-label={tabs[tab]}>
+      {frame(
+        <>
+          <Flex alignItems={{ default: 'alignItemsCenter' }}>
+            <ToggleGroup aria-label={t`File views`} isCompact>
+              {(Object.keys(views) as View[]).map((key) => (
+                <ToggleGroupItem
+                  key={key}
+                  text={views[key]}
+                  isSelected={key === view}
+                  onChange={() => {
+                    setView(key)
+                    select(null)
+                  }}
+                />
+              ))}
+            </ToggleGroup>
+            <p className="hf-subtle">
+              {usage.data &&
+                t`${{ size: formatBytes(usage.data.bytes) }} in ${plural({ count: usage.data.files }, { one: '# file', other: '# files' })}`}
+            </p>
+          </Flex>
           <FailureAlert error={usage.error} onRetry={() => void usage.refetch()} />
-          {panels[tab]}
-        </TabContent>
-      </PageSection>
+          {panels[view]}
+        </>,
+      )}
     </DetailDrawer>
   )
 }
