@@ -122,7 +122,7 @@ async function addUps(page: Page): Promise<void> {
   await click(page, 'Add a program')
   const dialog = page.getByRole('dialog')
   await dialog.getByRole('textbox', { name: 'Name', exact: true }).fill('ups-1')
-  await dialog.getByLabel('Post as a device').check()
+  await dialog.getByLabel('Post as equipment').check()
   await dialog.getByLabel(channel).check()
   await dialog.getByLabel('Allowed addresses').fill(gateway)
   await click(page, 'Create token')

@@ -16,14 +16,14 @@ test('a sign-in from another browser is told, until it was read', async ({
   const elsewhere = await contexts.open()
   await signIn(elsewhere, node, person)
   await page.goto(node.url)
-  await page.getByRole('button', { name: 'Notifications, 1 new' }).click()
-  const notices = page.getByRole('list', { name: 'Account notifications' })
+  await page.getByRole('button', { name: 'Inbox, 1 new' }).click()
+  const notices = page.getByRole('list', { name: 'Account notices' })
   await expect(notices.getByRole('listitem')).toHaveCount(1)
   await expect(notices).toContainText('New sign-in')
   await expectAccessible(page)
   await page.getByRole('button', { name: 'Sessions and password' }).click()
   await expect(page.getByRole('heading', { name: 'My account' })).toBeVisible()
-  await expect(page.getByRole('button', { name: 'Notifications', exact: true })).toBeVisible()
+  await expect(page.getByRole('button', { name: 'Inbox', exact: true })).toBeVisible()
 })
 
 test('where only approved devices are admitted, another browser can enrol itself, and goes on once it is approved', async ({

@@ -42,7 +42,7 @@ test('a manager sets escalation steps and a template, and a member raises the al
   await test.step('steps', async () => {
     await button(page, 'Add step').click()
     await button(page, 'Save').click()
-    await expect(dialog).toContainText('Choose at least 1 person or channel.')
+    await expect(dialog).toContainText('Choose at least one person or channel.')
     await dialog.getByRole('searchbox').fill(cy.name)
     await dialog.getByRole('checkbox', { name: `Cy Nakamura @${cy.name}`, exact: true }).check()
     await button(page, 'Save').click()

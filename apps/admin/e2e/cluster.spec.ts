@@ -225,7 +225,7 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
     })
     await expect(page.getByText(/^Read-only:/)).toBeHidden()
     await page.goto(`${first.url}/audit`)
-    await expect(page.getByText('Cluster recovered from 1 node').first()).toBeVisible()
+    await expect(page.getByText('Cluster recovered from one node').first()).toBeVisible()
   })
 
   await test.step('who may not see the cluster is not shown it', async () => {

@@ -35,7 +35,7 @@ test('a directory is set up, linked, synced and removed', async ({ page, context
 
   await test.step('the connection test names the step that fails', async () => {
     await button(page, 'Test connection').click()
-    await expect(page.getByText('Enter at least 1 server URL.')).toBeVisible()
+    await expect(page.getByText('Enter at least one server URL.')).toBeVisible()
     await page.getByRole('radio', { name: /OpenLDAP/ }).check()
     await field('Server URLs').fill(config.urls.join(' '))
     await field('Bind DN').fill(config.bindDn)

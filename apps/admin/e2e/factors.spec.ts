@@ -299,6 +299,6 @@ test('the helpdesk resets a factor with the approval of a second person', async 
   }
   await signIn(context, node, person)
   await own.goto(node.url)
-  await own.getByRole('button', { name: /Notifications, \d new/ }).click()
+  await own.getByRole('button', { name: /Inbox, \d new/ }).click()
   await expect(own.getByText('Your second factors were removed')).toBeVisible()
 })

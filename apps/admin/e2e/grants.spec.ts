@@ -75,7 +75,7 @@ test('an owner creates grants for settings, staff and retention @full', async ({
 
   await open('Change settings')
   await submit()
-  await expect(dialog.getByText('Choose at least 1 setting')).toBeVisible()
+  await expect(dialog.getByText('Choose at least one setting')).toBeVisible()
   await dialog.getByLabel('sessionDays').check()
   await expectCode('Change settings: sessionDays', /^holdfast settings set/)
 

@@ -13,7 +13,7 @@ test('an owner turns on syslog from the token dialog, changes a setting and gene
   await signIn(context, node)
   await tokens.goto(`${node.url}/equipment`)
   await tokens.getByRole('button', { name: 'Add a program' }).click()
-  await tokens.getByLabel('Post as a device').check()
+  await tokens.getByLabel('Post as equipment').check()
   await expect(tokens.getByText(/All inputs of .* are off/)).toBeVisible()
   const opened = context.waitForEvent('page')
   await tokens.getByRole('link', { name: 'Open the inputs in a new tab' }).click()

@@ -13,7 +13,7 @@ test('the bell keeps unsaved settings, and leaving them asks first', async ({ pa
   await page.getByRole('link', { name: 'Settings' }).click()
   const length = page.getByLabel('Minimum password length')
   await length.fill('15')
-  const bell = page.getByRole('button', { name: /^Notifications/ })
+  const bell = page.getByRole('button', { name: /^Inbox/ })
   await bell.click()
   await expect(page.getByRole('heading', { name: 'Inbox' })).toBeInViewport()
   await expectAccessible(page)

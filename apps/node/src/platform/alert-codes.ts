@@ -21,13 +21,13 @@ export const alertCodes = [
   },
   {
     codes: ['alert-delivery'],
-    cause: 'A notification rule cannot deliver, or does not reach some recipients.',
+    cause: 'A delivery rule cannot deliver, or does not reach some recipients.',
     action:
       'Fix the cause that the alert names, then choose [**Send test**](../operating/monitoring.md#notifications).',
   },
   {
     codes: ['alert-overflow'],
-    cause: 'A node or a notification rule has [too many open alerts](#alert-limits).',
+    cause: 'A node or a delivery rule has [too many open alerts](#alert-limits).',
     action: "Read the omitted alerts on the node's own **Overview**, or for a rule under **Alerts**.",
   },
   {
@@ -98,7 +98,7 @@ export const alertCodes = [
   {
     codes: ['built-in-program'],
     cause:
-      'A [built-in program](../operating/integrations.md#built-in-programs) cannot post for a notification rule or an escalation step.',
+      'A [built-in program](../operating/integrations.md#built-in-programs) cannot post for a delivery rule or an escalation step.',
     action: 'Save the rule or the steps again, without archived channels.',
   },
   {
@@ -250,7 +250,7 @@ export const alertCodes = [
     codes: ['group-leftovers'],
     cause:
       'In an earlier release, a channel role kept these people in a channel after they had left its group. It shows for 30 days after the update.',
-    action: 'Remove them, or mute the warning.',
+    action: 'Remove them, or snooze the warning.',
   },
   {
     codes: ['input-delayed:PROGRAM'],

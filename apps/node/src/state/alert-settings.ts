@@ -1,4 +1,4 @@
-/** Notification rules, mutes and sent notifications are replicated settings. */
+/** Delivery rules, mutes and sent notifications are replicated settings. */
 
 import { alertRule, mailRelay } from '@holdfast/api/contract/alerts'
 import { optionalNodeText } from '@holdfast/api/contract/node-text-schema'

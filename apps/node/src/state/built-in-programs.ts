@@ -34,7 +34,7 @@ export const isAlertSender = (directory: Directory, personId: string): boolean =
 export const isBuiltInSender = (directory: Directory, personId: string): boolean =>
   isBuiltIn(directory, personId) || isAlertSender(directory, personId)
 
-/** The channels that notification rules post in. */
+/** The channels that delivery rules post in. */
 export const alertChannelIds = ({ settings }: Directory): string[] => [
   ...new Set(
     settings

@@ -73,7 +73,7 @@ export class SourceSite extends TestMachine {
     return id
   }
 
-  /** Saves a notification rule that rings the channel. @returns the alert program's ID */
+  /** Saves a delivery rule that rings the channel. @returns the alert program's ID */
   alertRule(channel: string): string {
     this.add(channel, [owner.id])
     this.run('channel.setMemberRole', { id: channel, person: owner.id, role: 'poster', byRole: true })

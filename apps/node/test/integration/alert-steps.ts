@@ -1,4 +1,4 @@
-/** An SMTP server on loopback, and the notification rules that use it. */
+/** An SMTP server on loopback, and the delivery rules that use it. */
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import type { AlertRuleSave, MailRelay } from '@holdfast/api/contract/alerts'

@@ -172,7 +172,7 @@ test("a rule rings for its test, a refused post and an edge node's alert, and th
   const rings = async (word: string) =>
     (await api.alarms.list.query({})).alarms.some(({ text }) => text.includes(word))
   await run('alert-rule', 'test', 'On call')
-  await eventually('the test rings', () => rings('Test of the notification rule'))
+  await eventually('the test rings', () => rings('Test of the delivery rule'))
 
   const { token, program } = await api.tokens.create.mutate({
     name: 'ups',

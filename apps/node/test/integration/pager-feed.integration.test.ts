@@ -26,7 +26,7 @@ const titled =
   ({ title = '' }: NtfyEvent) =>
     pattern.test(title)
 
-test('rings by the notification rules, and a poll returns the same events', async () => {
+test('rings by the notification levels, and a poll returns the same events', async () => {
   const { node, person, channel, post, phone } = await setUp()
   const [welcome, ...older] = await phone.poll()
   expect(older).toEqual([])

@@ -98,7 +98,7 @@ function NotStored() {
   const omitted = useAlarms(({ unstored }) => unstored.omitted)
   return (
     <p className={css.detail}>
-      {t`Nobody can acknowledge until the node can write again, and others may not have been alerted. Tell them in another way.`}
+      {t`Nobody can acknowledge until the node can write again, and the alarm may not have reached others. Tell them in another way.`}
       {omitted > 0 && ` ${t`Not shown: ${omitted}`}`}
     </p>
   )

@@ -95,7 +95,7 @@ function SilenceText({ fault }: { fault: Fault }) {
   return (
     <>
       <span>
-        {silence.shelved ? t`Shelved by ${name} until ${time}` : t`Silenced by ${name} until ${time}`}
+        {silence.shelved ? t`Shelved by ${name} until ${time}` : t`Maintenance by ${name} until ${time}`}
       </span>
       <bdi>{silence.reason}</bdi>
     </>

@@ -63,7 +63,7 @@ export function SilenceList({ silences, showsChannel }: { silences: SilenceView[
               </p>
               <div className={css.facts}>
                 <span>
-                  {shelved ? t`Shelved by ${name} until ${time}` : t`Silenced by ${name} until ${time}`}
+                  {shelved ? t`Shelved by ${name} until ${time}` : t`Maintenance by ${name} until ${time}`}
                 </span>
                 {showsChannel && <bdi>#{silence.channelName}</bdi>}
                 {openAlarms > 0 && (

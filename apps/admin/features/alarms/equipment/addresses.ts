@@ -50,7 +50,7 @@ export function addressError(text: string, others: readonly Equipment[]): string
   for (const address of networks) {
     const name = equipmentAt(others, address)?.displayName
     if (name !== undefined)
-      return t`${name} already uses ${address}. Each address can belong to only 1 entry.`
+      return t`${name} already uses ${address}. Each address can belong to only one source.`
   }
   return null
 }

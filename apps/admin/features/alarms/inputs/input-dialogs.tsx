@@ -70,7 +70,7 @@ export function TurnOffDialog({ view, input, onClose }: InputDialogProps) {
       run={() => change(null)}
       onClose={onClose}
     >
-      <Trans>The port closes immediately. Alarms that devices send to it are lost.</Trans>
+      <Trans>The port closes immediately. Alarms that equipment sends to it are lost.</Trans>
     </ConfirmDialog>
   )
 }

@@ -29,11 +29,11 @@ export function InputSummary() {
       variant={isOff ? 'warning' : 'info'}
       isInline
       component="h2"
-      title={isOff ? t`All inputs of ${node} are off` : t`Addresses for the device`}
+      title={isOff ? t`All inputs of ${node} are off` : t`Addresses for the equipment`}
     >
       {isOff ? (
         <p>
-          <Trans>This node receives no alarms until the device’s protocol is turned on.</Trans>
+          <Trans>This node receives no alarms until the equipment’s protocol is turned on.</Trans>
         </p>
       ) : (
         <Facts

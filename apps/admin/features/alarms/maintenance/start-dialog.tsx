@@ -86,7 +86,7 @@ function StartForm({
   return (
     <FormDialog form={form} title={t`Start maintenance`} confirm={t`Start maintenance`} onClose={onClose}>
       <p>
-        {t`Matching messages in this channel are stored, but notify nobody. At the end, faults that are still active ring, and events are listed in 1 alarm that rings once.`}{' '}
+        {t`Matching messages in this channel are stored, but notify nobody. At the end, faults that are still active ring, and events are listed in one alarm that rings once.`}{' '}
         <HelpLink section={maintenanceHelp}>{t`Help`}</HelpLink>
       </p>
       <FailureAlert error={error} />
@@ -102,7 +102,7 @@ function StartForm({
         field={form.field('key')}
         label={t`Alarm key`}
         isRequired={form.watch('source') === ''}
-        help={t`The name that a source gives to 1 of its faults, such as pump-3. Start maintenance in a message’s menu fills it in. Without a key, all messages of the source are silenced.`}
+        help={t`An alarm key names one fault, such as pump-3. Leave it empty to put the whole source in maintenance. To have it filled in, select “Start maintenance” in the menu of the fault’s message.`}
       />
       <DurationField field={form.field('forMs')} label={t`Duration`} />
       <TextField field={form.field('reason')} label={t`Reason`} isRequired />

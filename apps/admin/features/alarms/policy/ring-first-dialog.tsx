@@ -25,10 +25,10 @@ export function RingFirstDialog({ policy, onClose }: { policy: AlarmPolicyView; 
   })
   return (
     <FormDialog form={form} title={t`Ring first`} confirm={t`Save`} onClose={onClose}>
-      <p>{t`An alarm that needs 1 acknowledgement first rings only the holders who are in this channel. The whole channel rings at the deadline, or earlier if no holder can be rung.`}</p>
+      <p>{t`An alarm that needs one acknowledgement first rings only the holders who are in this channel. The whole channel rings at the deadline, or earlier if no holder can be rung.`}</p>
       <FailureAlert error={error} />
       {isLoaded && roles.length === 0 ? (
-        <p>{t`There are no duty roles yet. Create one on the “On duty” page.`}</p>
+        <p>{t`There are no duty roles yet. Create one on the “Duty” page.`}</p>
       ) : (
         <CheckboxesField
           field={form.field('ringFirst')}

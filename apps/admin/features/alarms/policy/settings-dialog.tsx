@@ -53,7 +53,7 @@ function RingFirst({ policy, open }: SectionProps) {
       <p className={css.help}>
         {roles === ''
           ? t`Alarms ring the whole channel.`
-          : t`Alarms that need 1 acknowledgement first ring the holders of ${roles}.`}
+          : t`Alarms that need one acknowledgement first ring the holders of ${roles}.`}
       </p>
       <Button
         variant="secondary"
@@ -100,7 +100,7 @@ function Shelving({ policy }: Pick<SectionProps, 'policy'>) {
       <Checkbox
         id={id}
         label={t`Members may shelve`}
-        description={t`Anyone who may acknowledge can silence 1 fault for up to 12 h. Managers can always shelve.`}
+        description={t`Anyone who may acknowledge can shelve one fault for up to 12 h. Managers can always shelve.`}
         isChecked={save.isPending ? save.variables : policy.allowsShelving}
         onChange={(_event, isChecked) => save.isPending || save.mutate(isChecked)}
       />

@@ -21,7 +21,7 @@ const schema = z.object({
   delay: deadlineSchema,
   targets: z
     .array(z.custom<EscalationTarget>())
-    .min(1, t`Choose at least 1 person or channel.`)
+    .min(1, t`Choose at least one person or channel.`)
     .max(stepTargets, t`Choose at most ${stepTargets} people and channels.`),
 })
 

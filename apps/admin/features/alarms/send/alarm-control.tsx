@@ -13,7 +13,7 @@ type Kind = 'important' | 'alarm' | 'rollCall'
 
 const kinds: Record<Kind, { label: string; description: string }> = {
   important: { label: t`Important`, description: t`Highlighted in the channel. Needs no answer.` },
-  alarm: { label: t`Alarm`, description: t`Rings until 1 recipient acknowledges.` },
+  alarm: { label: t`Alarm`, description: t`Rings until one recipient acknowledges.` },
   rollCall: { label: t`Roll call`, description: t`Everyone answers “I am safe” or “I need help”.` },
 }
 
@@ -24,7 +24,7 @@ const kindOf = ({ ack }: Urgency): Kind =>
 export function urgencyTexts(urgency: Urgency) {
   const kind = kindOf(urgency)
   if (kind === 'important' && urgency.priority === 'urgent')
-    return { label: t`Urgent`, description: t`Alerts every recipient with a banner and sound.` }
+    return { label: t`Urgent`, description: t`Rings every recipient with a banner and sound.` }
   if (kind === 'alarm' && urgency.ack?.from === 'all')
     return { ...kinds.alarm, description: t`Rings until every recipient acknowledges.` }
   return kinds[kind]

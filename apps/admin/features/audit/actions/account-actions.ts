@@ -13,7 +13,7 @@ export const accountActions: Record<string, ActionWords> = {
   },
   'channel.memberships-reviewed': {
     title: t`Memberships reviewed`,
-    meaning: t`The update stopped devices and outgoing webhooks in conversations that were not assigned to them, and listed people who had stayed in a channel after leaving its group.`,
+    meaning: t`The update stopped equipment and outgoing webhooks in conversations that were not assigned to them, and listed people who had stayed in a channel after leaving its group.`,
   },
   'token.created': {
     title: t`Token created`,
@@ -49,7 +49,7 @@ export const accountActions: Record<string, ActionWords> = {
   },
   'token.heartbeat-removed': {
     title: t`Heartbeat removed`,
-    meaning: t`The program’s silence no longer raises an alarm.`,
+    meaning: t`A missing heartbeat of the program no longer raises an alarm.`,
   },
   'token.networks-set': {
     title: t`Allowed addresses changed`,
@@ -57,15 +57,15 @@ export const accountActions: Record<string, ActionWords> = {
   },
   'token.snmp-user-set': {
     title: t`SNMPv3 user set`,
-    meaning: t`The device can send SNMP traps and informs as this user. The passwords are not recorded here.`,
+    meaning: t`The equipment can send SNMP traps and informs as this user. The passwords are not recorded here.`,
   },
   'token.snmp-user-removed': {
     title: t`SNMPv3 user removed`,
-    meaning: t`Authenticated SNMP traps and informs from this device are refused.`,
+    meaning: t`Authenticated SNMP traps and informs from this equipment are refused.`,
   },
   'grant.created': {
     title: t`Script approval created`,
-    meaning: t`Anyone with the code can run 1 kind of operation a limited number of times without signing in.`,
+    meaning: t`Anyone with the code can run one kind of operation a limited number of times without signing in.`,
   },
   'grant.revoked': { title: t`Script approval revoked`, meaning: t`The code is no longer valid.` },
   'grant.used': {

@@ -9,7 +9,7 @@ export const systemActions: Record<string, ActionWords> = {
   },
   'edge.invited': {
     title: t`Edge node invited`,
-    meaning: t`Anyone with the join code can add 1 node that receives messages from the channels listed in the details.`,
+    meaning: t`Anyone with the join code can add one node that receives messages from the channels listed in the details.`,
   },
   'edge.joined': {
     title: t`Edge node joined`,
@@ -30,7 +30,7 @@ export const systemActions: Record<string, ActionWords> = {
   },
   'cluster.invited': {
     title: t`Node invited`,
-    meaning: t`A join code was created. Anyone with the code can add 1 node to the cluster until it expires.`,
+    meaning: t`A join code was created. Anyone with the code can add one node to the cluster until it expires.`,
   },
   'cluster.invitation-revoked': {
     title: t`Invitation revoked`,
@@ -93,8 +93,8 @@ export const systemActions: Record<string, ActionWords> = {
     meaning: t`A user moved the shared address to another node as a test.`,
   },
   'cluster.recovered': {
-    title: t`Cluster recovered from 1 node`,
-    meaning: t`A majority of the nodes was declared lost, and 1 node continued as the only member. Data stored only on the lost nodes is gone.`,
+    title: t`Cluster recovered from one node`,
+    meaning: t`A majority of the nodes was declared lost, and one node continued as the only member. Data stored only on the lost nodes is gone.`,
   },
   'copy.found': {
     title: t`Node clone detected`,
@@ -298,15 +298,15 @@ export const systemActions: Record<string, ActionWords> = {
     meaning: t`A user downloaded the settings, status and log of the node shown in the details.`,
   },
   'alert.muted': {
-    title: t`Alert muted`,
+    title: t`Alert snoozed`,
     meaning: t`No rule sends this alert until the time shown in the details.`,
   },
-  'alert.unmuted': { title: t`Alert unmuted`, meaning: t`Rules send this alert again.` },
+  'alert.unmuted': { title: t`Alert snooze ended`, meaning: t`Rules send this alert again.` },
   'alert.rule-saved': {
-    title: t`Notification rule saved`,
+    title: t`Delivery rule saved`,
     meaning: t`Alerts are sent to the channel or mail addresses shown in the details.`,
   },
-  'alert.rule-removed': { title: t`Notification rule removed`, meaning: t`The rule no longer sends alerts.` },
+  'alert.rule-removed': { title: t`Delivery rule removed`, meaning: t`The rule no longer sends alerts.` },
   'alert.relay-changed': {
     title: t`Mail relay changed`,
     meaning: t`Alert mail goes through the server shown in the details. The password is not recorded here.`,

@@ -59,8 +59,8 @@ export function SharedAddressCard({ isSingle = false }: { isSingle?: boolean }) 
           {view.address === null ? (
             <Content component="p">
               <Trans>
-                Pagers and equipment know only 1 address, and stop working if its node fails. A shared address
-                moves to a working node within seconds.
+                Pagers and equipment know only one address, and stop working if its node fails. A shared
+                address moves to a working node within seconds.
               </Trans>
             </Content>
           ) : (

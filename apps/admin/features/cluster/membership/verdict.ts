@@ -66,7 +66,7 @@ export function verdictOf(
     return {
       look: 'danger',
       title: t`State diverged on ${{ names: listed(diverged) }}`,
-      text: withLeader(t`No acknowledged data is lost: the other nodes have it.`),
+      text: withLeader(t`No stored data is lost: the other nodes have it.`),
     }
   const own = nameOf(view, view.nodeId) ?? t`this node`
   const odd = view.members.filter((member) => member.state === 'online' && member.chainAgrees === false)
@@ -125,8 +125,8 @@ export function verdictOf(
       title: t`No fault tolerance`,
       text:
         view.voters === 1
-          ? t`Add 2 more nodes to tolerate 1 failure.`
-          : t`Both voters are needed for a quorum. Add a third node to tolerate 1 failure.`,
+          ? t`Add 2 more nodes to tolerate one failure.`
+          : t`Both voters are needed for a quorum. Add a third node to tolerate one failure.`,
     }
   const faults = view.members.filter((member) => faultsOf(view, member).length > 0)
   if (faults.length > 0)

@@ -20,7 +20,7 @@ const fields = ldapConfig.extend({
   urls: z
     .string()
     .transform((text) => text.split(/[\s,]+/).filter((url) => url !== ''))
-    .refine((urls) => urls.length > 0, t`Enter at least 1 server URL.`)
+    .refine((urls) => urls.length > 0, t`Enter at least one server URL.`)
     .pipe(shape.urls),
   ca: nullIfEmpty.pipe(shape.ca.unwrap()),
   groupBase: nullIfEmpty.pipe(shape.groupBase.unwrap()),

@@ -57,8 +57,8 @@ export const grantForm = fields
       context.addIssue({ code: 'custom', path: [path], message })
     if (action.startsWith('people.') && person.length === 0) miss('person', t`choose a person`)
     if (action === 'cluster.remove' && nodeId === '') miss('nodeId', t`choose a node`)
-    if (action === 'scope.settings' && keys.length === 0) miss('keys', t`choose at least 1 setting`)
-    if (action === 'scope.staff' && roles.length === 0) miss('roles', t`choose at least 1 role`)
+    if (action === 'scope.settings' && keys.length === 0) miss('keys', t`choose at least one setting`)
+    if (action === 'scope.staff' && roles.length === 0) miss('roles', t`choose at least one role`)
     const fault = action === 'scope.retention' && retentionDaysSchema.safeParse(minDays).error?.issues[0]
     if (fault) miss('minDays', translateText(fault.message))
   })

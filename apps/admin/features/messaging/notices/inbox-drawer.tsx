@@ -41,11 +41,11 @@ export function InboxDrawer({ inbox }: { inbox: ReturnType<typeof useInbox> }) {
         <FailureAlert error={inbox.error} />
         {role !== null && <InboxItems alerts={alerts} approvals={approvals} role={role} onOpen={open} />}
         {notices.length + alerts.length + approvals.length === 0 && (
-          <EmptyState headingLevel="h2" titleText={t`No notifications`} variant="sm">
+          <EmptyState headingLevel="h2" titleText={t`Your inbox is empty`} variant="sm">
             <Trans>Sign-ins from new locations, new devices and password resets appear here.</Trans>
           </EmptyState>
         )}
-        <NotificationDrawerList aria-label={t`Account notifications`}>
+        <NotificationDrawerList aria-label={t`Account notices`}>
           {notices.map((notice) => {
             const { title, text } = noticeText(notice)
             return (

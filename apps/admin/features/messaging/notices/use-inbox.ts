@@ -50,7 +50,7 @@ export function useInbox() {
     confirmLeave(() => router.push(path))
   }
   useOverlay(isOpen, close)
-  const label = count > 0 ? t`Notifications, ${count} new` : t`Notifications`
+  const label = count > 0 ? t`Inbox, ${count} new` : t`Inbox`
   const toggle = () => (isOpen ? close() : show())
   return {
     label,

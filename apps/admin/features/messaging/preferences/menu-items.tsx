@@ -41,14 +41,14 @@ export function ChannelPreferenceItems({ channel }: { channel: ChannelState }) {
           {t`Mark as read`}
         </MenuItem>
       )}
-      <MenuGroup label={t`Notifications`}>
+      <MenuGroup label={t`Notify me`}>
         {notifyLevels
           .filter((notify) => !isDirect || notify !== 'mentions')
           .map((notify) => (
             <MenuItem
               key={notify}
               isChecked={notify === chosen}
-              {...(notify === 'none' && { description: t`Alarms and urgent messages still alert you.` })}
+              {...(notify === 'none' && { description: t`Alarms and urgent messages still ring.` })}
               onSelect={() => set(id, { notify })}
             >
               {titles[notify]}

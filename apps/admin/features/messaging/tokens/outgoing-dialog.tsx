@@ -18,7 +18,7 @@ const { name, channels, pushTo } = tokenCreate.shape
 const schema = z.object({
   name,
   pushTo: z.string().trim().pipe(pushTo.unwrap()),
-  channels: channels.element.array().min(1, t`Choose at least 1 channel.`),
+  channels: channels.element.array().min(1, t`Choose at least one channel.`),
   pushCa: optional(pushCaSchema.optional()),
 })
 const empty: z.input<typeof schema> = { name: '', pushTo: '', channels: [], pushCa: '' }

@@ -50,7 +50,7 @@ export function SnmpUserDialog({ program, onClose }: { program: ProgramView; onC
       onClose={onClose}
     >
       <Content component="p">
-        <Trans>Enter the same values as on the device. Saved passwords are never shown.</Trans>
+        <Trans>Enter the same values as on the equipment. Saved passwords are never shown.</Trans>
       </Content>
       <SelectField
         field={form.field('level')}

@@ -68,7 +68,7 @@ export function TokenDialog({ onClose }: { onClose: () => void }) {
         label={t`Allowed addresses`}
         help={
           isDevice
-            ? t`The device’s IP address or network, such as 10.0.1.7. The node identifies the device by it.`
+            ? t`The equipment’s IP address or network, such as 10.0.1.7. The node identifies the equipment by it.`
             : t`IP addresses and networks, such as 10.0.1.0/24. Leave empty to allow any address.`
         }
         isRequired={isDevice}

@@ -13,8 +13,8 @@ export const purposes = {
   read: { label: t`Read messages`, description: t`For example, a wall display.` },
   'read post': { label: t`Read and post`, description: t`For example, a bot that replies to messages.` },
   'post device': {
-    label: t`Post as a device`,
-    description: t`Uses syslog, SNMP, mail or MQTT, without a token. Enter the device’s address below.`,
+    label: t`Post as equipment`,
+    description: t`Uses syslog, SNMP, mail or MQTT, without a token. Enter the equipment’s address below.`,
   },
 } as const
 type Purpose = keyof typeof purposes
@@ -40,7 +40,7 @@ const fields = z.object({
   name,
   displayName: z.string(),
   purpose: z.custom<Purpose>(),
-  channels: channels.element.array().min(1, t`Choose at least 1 channel.`),
+  channels: channels.element.array().min(1, t`Choose at least one channel.`),
   networks: z.string(),
   days: z.number(),
   interval: z.string(),

@@ -184,7 +184,7 @@ function Code({ made: { name, code }, onClose }: { made: Made; onClose: () => vo
         <Stack hasGutter>
           <Alert variant="warning" isInline component="h2" title={t`The code is shown only once`}>
             <Trans>
-              The code is valid for 24 hours. Anyone who has it can join 1 node that receives the selected
+              The code is valid for 24 hours. Anyone who has it can join one node that receives the selected
               messages.
             </Trans>
           </Alert>

@@ -45,7 +45,7 @@ export function FirewallCard({ view: { passages, nftables, paths } }: { view: To
           columns={[...columns, purpose]}
           rows={passages}
           rowKey={({ from, to, ports }) => [places(from), places(to), ports].join()}
-          empty={{ title: t`No rules needed`, body: t`The facility has only 1 node.` }}
+          empty={{ title: t`No rules needed`, body: t`The facility has only one node.` }}
         />
         {nftables.length > 0 && (
           <div className={css.faults}>

@@ -99,7 +99,7 @@ export function DeliveryTab() {
         error={error}
         onRetry={() => void refetch()}
         empty={{
-          title: t`No one is notified`,
+          title: t`Alerts are not delivered`,
           body: t`Add a rule to post alerts to a channel or send them by mail.`,
         }}
         actions={(rule) => [

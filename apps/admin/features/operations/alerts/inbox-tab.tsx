@@ -19,10 +19,10 @@ import { approvalLink, manualSectionOf, remedyOf } from './remedy.ts'
 import { refreshAlerts, useAlerts } from './use-alerts.ts'
 
 const muteChoices = [
-  { title: t`Mute for 1 hour`, minutes: 60 },
-  { title: t`Mute for 1 day`, minutes: 24 * 60 },
-  { title: t`Mute for 7 days`, minutes: 7 * 24 * 60 },
-  { title: t`Mute for 30 days`, minutes: 30 * 24 * 60 },
+  { title: t`Snooze for 1 hour`, minutes: 60 },
+  { title: t`Snooze for 1 day`, minutes: 24 * 60 },
+  { title: t`Snooze for 7 days`, minutes: 7 * 24 * 60 },
+  { title: t`Snooze for 30 days`, minutes: 30 * 24 * 60 },
 ]
 
 const openColumns: Column<NodeAlert>[] = [
@@ -80,7 +80,7 @@ export function InboxTab() {
     onError: (error) => toasts.failure(failureOf(error)),
   })
   const muteActions = (alert: NodeAlert) =>
-    (alert.mutedUntil === null ? muteChoices : [{ title: t`Unmute`, minutes: 0 }]).map(
+    (alert.mutedUntil === null ? muteChoices : [{ title: t`End snooze`, minutes: 0 }]).map(
       ({ title, minutes }) => ({
         title,
         onClick: () => mute.mutate({ ...alert, minutes }),
@@ -135,7 +135,7 @@ export function InboxTab() {
 function Level({ alert }: { alert: NodeAlert }) {
   if (alert.mutedUntil === null) return <StatusLabel status={alert.level} />
   const time = formatDateTime(alert.mutedUntil)
-  return <span className="hf-subtle">{t`Muted until ${time}`}</span>
+  return <span className="hf-subtle">{t`Snoozed until ${time}`}</span>
 }
 
 function Remedy({ alert }: { alert: NodeAlert }) {

@@ -44,7 +44,7 @@ export function SettingDialog({ node, setting, onClose }: SettingDialogProps) {
   })
   const byDefault = valueText(setting.label, setting.default)
   const help = [
-    Array.isArray(setting.default) ? t`Enter 1 item per line.` : '',
+    Array.isArray(setting.default) ? t`Enter one item per line.` : '',
     t`Default: ${byDefault}.`,
     setting.appliesImmediately ? t`Applies immediately.` : t`Applies after a restart.`,
   ].join(' ')

@@ -152,7 +152,7 @@ export const settingLabels: Record<NodeSettingKey, SettingLabel> = {
   maxConnectionsPerAddress: {
     group: 'connections',
     name: t`Connections per address`,
-    description: t`Keeps 1 machine from using all connections. Remove the limit if clients share a NAT or proxy.`,
+    description: t`Keeps one machine from using all connections. Remove the limit if clients share a NAT or proxy.`,
     number: { ...ranges.connections, units: count },
     zero: t`No limit`,
   },

@@ -141,7 +141,7 @@ export function UpdateInstaller({ isRequested, nodes }: { isRequested: boolean; 
             ? t`Both nodes are updated, one at a time. Writes need both nodes, so messages sent while one restarts are queued until it is back. If the new version fails its health check, the node rolls back automatically and the update stops.`
             : nodes > 1
               ? t`All ${nodes} nodes are updated, one at a time, while clients fail over to the other nodes. If the new version fails its health check, the node rolls back automatically and the update stops.`
-              : t`The node will restart, and clients will wait until it is back. If the new version fails its health check, the node rolls back automatically and keeps all acknowledged data.`}
+              : t`The node will restart, and clients will wait until it is back. If the new version fails its health check, the node rolls back automatically and keeps all stored data.`}
           {needsPause && (
             <Checkbox
               id="update-allow-pause"

@@ -1,4 +1,4 @@
-/** `holdfast alert-rule`: the notification rules. */
+/** `holdfast alert-rule`: the delivery rules. */
 
 import {
   type AlertConfig,
@@ -31,9 +31,9 @@ const named = (name: string, description: string): Command =>
 export function alertRuleCommand(): Command {
   const { minLevel, delaySeconds } = alertRuleDefaults
   return new Command('alert-rule')
-    .addCommand(remoteCommand('list').description('List the notification rules.').action(list))
+    .addCommand(remoteCommand('list').description('List the delivery rules.').action(list))
     .addCommand(
-      named('set', 'Add a notification rule, or change the given options of an existing one.')
+      named('set', 'Add a delivery rule, or change the given options of an existing one.')
         .option('--channel <name>', 'post to this channel')
         .option('--mail <addresses>', 'send mail to these addresses, separated by commas', names)
         .option(
@@ -55,7 +55,7 @@ export function alertRuleCommand(): Command {
         .action(set),
     )
     .addCommand(named('test', 'Send a test notification. It rings if the rule does.').action(test))
-    .addCommand(named('remove', 'Remove a notification rule.').action(remove))
+    .addCommand(named('remove', 'Remove a delivery rule.').action(remove))
 }
 
 function findRule({ rules }: AlertConfig, reference: string): AlertRuleView | undefined {

@@ -123,7 +123,7 @@ export const isHeartbeatAlarm = ({ settings }: Directory, alarm: Alarm): boolean
 
 /** Marks an alarm whose fault the node itself observes, until that fault is over. */
 export function observedSource(directory: Directory, alarm: Alarm): SourceFacts {
-  // The test alarm of a notification rule has no key, and no all-clear follows it.
+  // The test alarm of a delivery rule has no key, and no all-clear follows it.
   const isAlert = alarm.alarmKey !== null && isAlertSender(directory, senderIdOf(alarm))
   if (!isAlert && !isHeartbeatAlarm(directory, alarm)) return {}
   if (alarm.clearedAt !== null || stateOf(alarm) === 'ended' || !coreSupports(directory, 'sourceGuard'))

@@ -1,4 +1,4 @@
-/** Notification rules, the mail relay, mutes, and the record of sent notifications. */
+/** Delivery rules, the mail relay, mutes, and the record of sent notifications. */
 import { type AlertMute, type AlertRule, alertLimits } from '@holdfast/api/contract/alerts'
 import { legacyAlertKey, storedAlertKey } from '../alert-key.ts'
 import {
@@ -68,7 +68,7 @@ const saveRule: Handler<{ version: number; rule: AlertRule; isNew: boolean; newS
   const config = configAt(applying, version)
   const before = isNew ? null : ruleOf(config, rule.id)
   if (isNew && config.rules.length >= alertLimits.rules)
-    refuse('too-many', `A facility can have at most ${alertLimits.rules} notification rules.`)
+    refuse('too-many', `A facility can have at most ${alertLimits.rules} delivery rules.`)
   const { id, target, ...facts } = rule
   if (target.kind === 'mail' && config.relay === null)
     refuse('bad-request', 'Set up the mail relay before adding a rule that sends mail.')

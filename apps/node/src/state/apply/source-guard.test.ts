@@ -404,7 +404,7 @@ describe('alerts and heartbeat alarms', () => {
     expect(senders.map((id) => dataOf(site.raise(id, ops, 'disk-low'))?.silenced)).toEqual(silenced)
   })
 
-  test('a manager cannot archive the channel of a notification rule, and removing the rule tells it', () => {
+  test('a manager cannot archive the channel of a delivery rule, and removing the rule tells it', () => {
     using site = new SourceSite()
     const ops = site.channel('ops')
     site.alertRule(ops)

@@ -68,14 +68,14 @@ export function admitSilenceOperation(
   if (name === 'endSilence') return
   const { source = null, key = null } = data as SilenceFields
   if (source === null && key === null)
-    throw new HoldfastError('bad-request', msg`Name a source or an alarm key to silence.`)
+    throw new HoldfastError('bad-request', msg`Name a source or an alarm key.`)
   const sender = directory.people.get(source ?? '')
   if (source !== null && (sender === undefined || sender.kind === 'person' || !isMember(channel, sender.no)))
-    throw new HoldfastError('bad-request', msg`The source must be a program or device in this channel.`)
+    throw new HoldfastError('bad-request', msg`The source must be a program or equipment in this channel.`)
   if (source !== null && source === directory.settings.get('alarms.sender'))
     throw new HoldfastError(
       'bad-request',
-      msg`Escalations cannot be silenced. Silence the source of the original alarm.`,
+      msg`Escalations cannot be put in maintenance. Start maintenance for the source of the original alarm.`,
     )
   if (source !== null) demand(sourceSilenceRefusal(directory, person, source))
   const others = directory.settings
@@ -84,7 +84,7 @@ export function admitSilenceOperation(
   if (others.length >= silenceLimits.perChannel)
     throw new HoldfastError(
       'too-many',
-      msg`A channel can have ${silenceLimits.perChannel} silences; end one first.`,
+      msg`A channel can have ${silenceLimits.perChannel} maintenance periods and shelved faults; end one first.`,
     )
 }
 
@@ -99,10 +99,7 @@ function admitShelving(directory: Directory, { name, data }: Operation, by: Part
       .get(`alarms.silences.${by.channel.id}`)
       .some((each) => each.until > now && !each.shelved && isAffected(each))
   if (isMaintenance || !coreSupports(directory, 'alarmStates'))
-    throw new HoldfastError(
-      'forbidden',
-      msg`Only a manager of the channel may start or end a maintenance silence.`,
-    )
+    throw new HoldfastError('forbidden', msg`Only a manager of the channel may start or end maintenance.`)
   if (!mayShelve(directory, by))
     throw new HoldfastError('forbidden', msg`In this channel, only a manager may shelve an alarm.`)
 }

@@ -259,9 +259,9 @@ export const settingsByPrefix = {
   ),
   /** By program. The core stores the user with its passwords in `sealed`; edge nodes receive only derived keys. */
   'snmp.user.': optional(z.union([z.object({ view: snmpUserView, sealed }), snmpCredentials]), 'program'),
-  /** By notification rule, then by `alertKey`. */
+  /** By delivery rule, then by `alertKey`. */
   'alerts.notified.': map(notifiedSchema),
-  /** By notification rule, then by mail ID. */
+  /** By delivery rule, then by mail ID. */
   'alerts.deferred.': map(deferredMailSchema),
   /** By scope: `core`, or an edge node. */
   'certificate:': setting(siteCertificateSchema, noSiteCertificate),

@@ -66,7 +66,7 @@ export const ownPasswordRefusal = (userId: string, accountId: string): Refusal |
 const builtInRefusal = ({ name, isBuiltIn }: AccountFacts): Refusal | null =>
   isBuiltIn
     ? conflict(
-        msg`${name} is a built-in program and cannot be suspended or erased. To stop its posts, remove the notification rules or escalation steps.`,
+        msg`${name} is a built-in program and cannot be suspended or erased. To stop its posts, remove the delivery rules or escalation steps.`,
       )
     : null
 

@@ -39,13 +39,13 @@ export function disconnectRefusal(user: Holder, facts: SourceFacts & { name: str
   if (mayDisconnect(user, facts)) return null
   if (facts.source === 'alerts') return keepsAlerts
   return forbidden(
-    msg`This would disconnect ${facts.name} from a channel, which only an administrator may do. For maintenance, silence the source instead.`,
+    msg`This would disconnect ${facts.name} from a channel, which only an administrator may do. To stop its alarms for a time, start maintenance instead.`,
   )
 }
 
-/** A notification rule whose program has lost its channel could not report that. */
+/** A delivery rule whose program has lost its channel could not report that. */
 export const alertRuleInUse = conflict(
-  msg`The built-in program "Holdfast alerts" posts in this channel. Remove its rule under Alerts > Notifications first.`,
+  msg`The built-in program "Holdfast alerts" posts in this channel. Remove its rule under System health > Alert delivery first.`,
 )
 
 /** Whether a manager of the channel may remove this member. */

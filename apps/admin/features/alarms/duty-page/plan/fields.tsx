@@ -19,7 +19,7 @@ const shownMembers = 8
 
 export const peopleSchema = z
   .array(z.custom<DutyPerson>())
-  .min(1, t`Choose at least 1 person.`)
+  .min(1, t`Choose at least one person.`)
   .max(dutyLimits.people)
 
 export function TimeField(props: FieldProps<string>) {

@@ -66,7 +66,7 @@ export function OverrideDialog({
       <SelectField
         field={form.field('replaces')}
         label={t`Replaces`}
-        help={t`A cover for 1 person leaves the rest of the crew and the other shifts alone.`}
+        help={t`A cover for one person leaves the rest of the crew and the other shifts alone.`}
         options={[
           { value: '', label: t`Everyone on duty` },
           ...[...replaceable].map(([value, label]) => ({ value, label })),

@@ -103,7 +103,7 @@ export function InputSettings({ input, site, inputs: { views }, program }: Input
         ]}
       />
       {hasSeveral && (
-        <p>{t`Enter 2 nodes if the equipment allows it, so that alarms arrive when 1 fails.`}</p>
+        <p>{t`Enter 2 nodes if the equipment allows it, so that alarms arrive when one fails.`}</p>
       )}
       {platform && (
         <p className="hf-subtle">

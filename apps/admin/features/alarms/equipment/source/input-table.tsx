@@ -133,7 +133,7 @@ function InputDetail({ input }: { input: InputView }) {
         },
         { term: t`Fields`, value: values.length > 0 && values },
         { term: t`Severity`, value: severityTitles[input.severity] },
-        { term: t`Fault key`, value: key && keyText(key) },
+        { term: t`Alarm key`, value: key && keyText(key) },
         { term: t`Protocol`, value: protocolTitles[input.protocol] },
         { term: t`Address`, value: address },
         { term: t`Node`, value: node },

@@ -55,7 +55,7 @@ export function Preview({ view, change, position }: PreviewProps) {
     }),
     matches.some(
       ({ changed, protocol }) => changed.outcome === 'clear' && changed.key === null && protocol !== 'mqtt',
-    ) && t`Without a fault key, this rule clears nothing. Give it the same key as the rule that rings.`,
+    ) && t`Without an alarm key, this rule clears nothing. Give it the same key as the rule that rings.`,
   ]
   return (
     <section

@@ -121,7 +121,7 @@ export function RuleDialog({ view, target, onClose }: RuleDialogProps) {
           <TextAreaField
             field={form.field('phrases')}
             label={t`Words in the text`}
-            help={t`Enter 1 phrase per line. All must occur as whole words, in any case.`}
+            help={t`Enter one phrase per line. All must occur as whole words, in any case.`}
             rows={2}
           />
           <FieldConditions field={form.field('fields')} example={example?.fields ?? {}} />
@@ -177,9 +177,9 @@ function KeyField({ field, action, view, example }: KeyFieldProps) {
   const help =
     action === 'clear'
       ? t`An all-clear ends only the fault with the same key. Enter the key of the rule that rings, unless the sender has its own keys.`
-      : t`Reports with the same key are 1 fault, which stays active until it is cleared. ${{ example: '{host}' }} inserts a field. Leave it empty to use the sender’s key, or else the whole text.`
+      : t`An alarm key names one fault, such as pump-3. Reports with the same key belong to that fault, which stays active until it is cleared. ${{ example: '{host}' }} inserts a field. Leave it empty to use the sender’s key, or else the whole text.`
   return (
-    <CustomField field={field} label={t`Fault key`} help={help}>
+    <CustomField field={field} label={t`Alarm key`} help={help}>
       {({ control, value, onChange }) => (
         <>
           <TextInput

@@ -76,7 +76,7 @@ function ackSentence({ withinMs, from }: DeviceRule['ack']): string {
   return from === 'all' ? t`Everyone must acknowledge within ${deadline}.` : t`The deadline is ${deadline}.`
 }
 
-/** The fault key and the options; empty if the rule has none. */
+/** The alarm key and the options; empty if the rule has none. */
 export function ruleDetails({
   key,
   priority,
@@ -88,7 +88,7 @@ export function ruleDetails({
 }: SourceRule): string {
   const duration = formatExactDuration(ringAgainMs ?? defaultRingAgainMs)
   return [
-    key && t`The fault key is ${{ key: quoted(key) }}.`,
+    key && t`The alarm key is ${{ key: quoted(key) }}.`,
     priority && prioritySentences[priority],
     ack && ackSentence(ack),
     readings && t`Changed text is a reading.`,

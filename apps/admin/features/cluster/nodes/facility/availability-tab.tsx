@@ -66,8 +66,8 @@ function SingleNode({ cluster, onTask }: TaskProps) {
       <CardBody>
         <Content component="p">
           <Trans>
-            A cluster of 3 nodes keeps working when 1 node fails, and stores every acknowledged message on at
-            least 2 nodes. Users can connect to any node.
+            A cluster of 3 nodes keeps working when one node fails, and keeps every stored message on at least
+            2 nodes. Users can connect to any node.
           </Trans>
         </Content>
         {may('cluster.create') ? (

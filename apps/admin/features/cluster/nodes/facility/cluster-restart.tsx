@@ -23,7 +23,7 @@ export function ClusterRestart({ restart, facility: { cluster, isStale }, onEnd 
   const toasts = useToasts()
   const isNew = restart.kind === 'create'
   const done = useCallback(() => {
-    if (isNew) toasts.success(t`Cluster created`, t`Add 2 more nodes to tolerate 1 failure.`)
+    if (isNew) toasts.success(t`Cluster created`, t`Add 2 more nodes to tolerate one failure.`)
     else toasts.success(t`This node is now the only member`, t`Add more nodes soon.`)
     onEnd()
   }, [isNew, toasts, onEnd])

@@ -109,7 +109,7 @@ export class InputAlerts {
     const warning = (code: AlertCode, senders: TextValue): Finding => ({
       level: 'warning',
       code,
-      message: msg`Input from ${senders} was dropped, because no program has the sender's address. If a device has a new address, assign it to its program, and check the device for missed alarms.`,
+      message: msg`Input from ${senders} was dropped, because no program has the sender's address. If equipment has a new address, assign it to its program, and check the equipment for missed alarms.`,
     })
     const all = (listed: string[]) =>
       rows.size < alertLimits.unknownSenders

@@ -107,7 +107,7 @@ function* blockedBuiltIns({ settings, people, channels }: Directory): Generator<
   if (rules.length > 0)
     yield blocked(
       'alerts',
-      msg`The program "Holdfast alerts" cannot post for these notification rules: ${namesOf(rules)}.`,
+      msg`The program "Holdfast alerts" cannot post for these delivery rules: ${namesOf(rules)}.`,
     )
   if (sources.length > 0)
     yield blocked(

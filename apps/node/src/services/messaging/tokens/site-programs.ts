@@ -78,7 +78,7 @@ export class SitePrograms {
     return [['session', columnsOf('session').map((name) => row[name])]]
   }
 
-  /** A program's alarm rule, heartbeat, assigned channels, SNMPv3 keys or notification rules; null: this is another setting. */
+  /** A program's alarm rule, heartbeat, assigned channels, SNMPv3 keys or delivery rules; null: this is another setting. */
   setting(key: string): WireRecord[] | null {
     const { directory, snmpUsers } = this.#o
     if (key === 'alerts.config' || key === 'alerts.mutes') return this.#alertRules()

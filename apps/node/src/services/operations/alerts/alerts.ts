@@ -38,7 +38,7 @@ export interface AlertsOptions extends DeliveryOptions, Pick<Authority, 'db' | '
   liveQueries: { changed(topic: 'alert'): void; isWatched(topic: 'alert'): boolean }
 }
 
-/** The facility's alert inbox, and the job that drives its notification rules. */
+/** The facility's alert inbox, and the job that drives its delivery rules. */
 export class AlertsService implements Part {
   readonly name = 'alerts'
   readonly api: { alerts: AlertsApi }

@@ -283,7 +283,7 @@ export class RuleNotifier {
     const [worst] = omitted.toSorted((a, b) => severity(b.level) - severity(a.level))
     if (worst === undefined) this.#o.alerts.clear(overflowCode(id))
     else {
-      const message = msg`The notification rule "${name}" has too many open alerts, and has not sent ${omitted.length} of them, including ${worst.code} on ${worst.node}. Read them on the Alerts page.`
+      const message = msg`The delivery rule "${name}" has too many open alerts, and has not sent ${omitted.length} of them, including ${worst.code} on ${worst.node}. Read them on the Alerts page.`
       this.#o.alerts.raise(worst.level, overflowCode(id), message)
     }
   }
@@ -314,7 +314,7 @@ export class RuleNotifier {
       if (error instanceof MailError && error.isPermanent)
         this.#rejected = { id: notification.id, retryAt: clock.monotonic() + notifierLimits.rejectedRetryMs }
       this.#retryAt = clock.monotonic() + backoffMs(notifierLimits.retry[rule.target.kind], ++this.#failures)
-      const message = msg`The notification rule "${rule.name}" cannot deliver, and keeps retrying. ${errorText(error)}`
+      const message = msg`The delivery rule "${rule.name}" cannot deliver, and keeps retrying. ${errorText(error)}`
       alerts.raise('warning', deliveryAlertCode(rule.id), message)
       return
     } finally {
@@ -340,7 +340,7 @@ export class RuleNotifier {
     const { clock, alerts } = this.#o
     const { stuckAfterMs } = notifierLimits
     if (target.kind !== 'mail' || clock.monotonic() - (this.#sendingSince ?? Infinity) < stuckAfterMs) return
-    const message = msg`The notification rule "${name}" has waited over ${stuckAfterMs / 1000} s for the mail relay, and keeps waiting. ${silentRelayAdvice}`
+    const message = msg`The delivery rule "${name}" has waited over ${stuckAfterMs / 1000} s for the mail relay, and keeps waiting. ${silentRelayAdvice}`
     alerts.raise('warning', deliveryAlertCode(id), message)
   }
 

@@ -21,7 +21,7 @@ import type { Delivery } from './delivery.ts'
 /** The stored password is sent only to the server for which it was typed. */
 const passwordScope = ['host', 'port', 'security', 'ca', 'user'] as const
 
-/** Reads and changes the notification rules and the mail relay. */
+/** Reads and changes the delivery rules and the mail relay. */
 export class AlertRules {
   readonly #o: Pick<Authority, 'directory' | 'proposer'>
   readonly #delivery: Delivery
@@ -116,7 +116,7 @@ export class AlertRules {
     this.#testing.add(id)
     try {
       const action = rule.ackWithinMs ? msg`Acknowledge it to end the test.` : msg`No action is needed.`
-      const text = msg`Test of the notification rule "${rule.name}", sent by ${personValue({ id: caller.personId, displayName: caller.name })}. ${action}`
+      const text = msg`Test of the delivery rule "${rule.name}", sent by ${personValue({ id: caller.personId, displayName: caller.name })}. ${action}`
       await this.#delivery.test(rule, {
         id: newId('m'),
         subject: 'Test',

@@ -262,7 +262,7 @@ export class PagerAlarms {
       .some(
         (each) => each.shelved && each.until === routing.silencedUntil && matches(each, subjectOf(silenced)),
       )
-    return isShelved ? say(msg`Shelved`) : say(msg`Silenced for maintenance`)
+    return isShelved ? say(msg`Shelved`) : say(msg`In maintenance`)
   }
 
   #mayRead(alarm: Alarm, personNo: number): boolean {

@@ -306,7 +306,7 @@ export class ForwardedWrites {
     const isAlert =
       operation.name === 'send' && person.id === directory.settings.get('alerts.config').senderId
     if (isAlert && (this.#o.isGateway || !hasRingingRule(directory, channelNo)))
-      throw new HoldfastError('forbidden', 'No notification rule lets this edge node ring in this channel.')
+      throw new HoldfastError('forbidden', 'No delivery rule lets this edge node ring in this channel.')
     if (isValid && (isAlert || isHeartbeatAlarm(operation, person, directory))) {
       this.#speakerOf(person.id)
       return false

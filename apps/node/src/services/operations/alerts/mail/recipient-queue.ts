@@ -218,7 +218,7 @@ export class RecipientQueue {
     const [oldest] = this.#ownMails()
     const isOverdue = oldest === undefined || clock.now() - oldest.at >= recipientLimits.alertAfterMs
     const reported = this.#refusals.filter(({ isPermanent }) => isPermanent || isOverdue)
-    const message = msg`The notification rule "${ruleName}" does not reach all recipients. ${refusalsText(reported)}`
+    const message = msg`The delivery rule "${ruleName}" does not reach all recipients. ${refusalsText(reported)}`
     if (reported.length === 0) alerts.clear(this.#alertCode)
     else alerts.raise('warning', this.#alertCode, message)
   }
