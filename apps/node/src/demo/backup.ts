@@ -8,7 +8,7 @@ import type { BackupStatus } from '@holdfast/api/contract/backups'
 import { recoveryKeyText } from '@holdfast/api/contract/recovery-key-text'
 import { newRecoveryKey } from '../services/operations/backup/recovery-key.ts'
 import { demoPassword, facilityName, ownerName } from './facility.ts'
-import type { Site } from './simulation.ts'
+import type { Site } from './live/simulation.ts'
 
 const pollMs = 50
 

@@ -13,7 +13,7 @@ import {
 } from '@holdfast/api/client/device-key'
 import * as z from 'zod'
 import { atomicWriteFile } from '../platform/files.ts'
-import type { Secrets } from './site-history.ts'
+import type { Secrets } from './history/site-history.ts'
 
 const fileName = 'demo.json'
 const privateJwk = z.object({ kty: z.string(), crv: z.string(), x: z.string(), y: z.string(), d: z.string() })

@@ -1,15 +1,23 @@
+import { inflateSync } from 'node:zlib'
 import { channelCreate } from '@holdfast/api/contract/channels'
 import { bodySchema } from '@holdfast/api/contract/frames'
 import { groupCreate } from '@holdfast/api/contract/groups'
 import { personAdd } from '@holdfast/api/contract/people'
 import { allowed, mayDecideDeviceOf } from '@holdfast/api/contract/policy'
+import { sourceRule } from '@holdfast/api/contract/source-rules'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
+import { Matcher } from '../services/alarms/rules/match.ts'
 import { checkPassword } from '../trust/password-rules.ts'
 import { directTalk, talk } from './conversations.ts'
+import { equipment } from './equipment.ts'
 import { channels, demoPassword, directs, facilityName, groups, otherDevices, people } from './facility.ts'
-import { deciderOf } from './people-history.ts'
-import { speakersOf } from './talk-history.ts'
+import { deciderOf } from './history/people-history.ts'
+import { speakersOf } from './history/talk-history.ts'
+import { Canvas } from './images/canvas.ts'
+import { berthPlan, tideChart } from './images/charts.ts'
+import { containerDoors, containerSide } from './images/container.ts'
+import { harbour } from './images/harbour.ts'
 import { misspelt, seededRandom, spoken, weatherReport } from './wording.ts'
 
 const names = new Set(people.map((person) => person.name))
@@ -63,6 +71,39 @@ describe('the facility', () => {
 
   it('has something to say in every channel of people', () => {
     expect(channels.filter((channel) => channel.weight > 0 && !talk[channel.name])).toEqual([])
+  })
+})
+
+describe('the equipment', () => {
+  it('rings for its fault, clears it, and does not ring for its status', () => {
+    for (const { name, rules, status, fault } of equipment) {
+      const outcome = (text: string) => {
+        const matcher = new Matcher({ text, priority: 'normal' })
+        return rules.find((rule) => matcher.matches(sourceRule.parse(rule)))
+      }
+      if (status) expect(outcome(status(0))?.do, name).toMatch(/^(ignore|post)$/)
+      if (fault === undefined) continue
+      expect(outcome(fault.text), name).toMatchObject({ do: 'ring', key: fault.key })
+      expect(outcome(fault.allClear), name).toMatchObject({ do: 'clear', key: fault.key })
+    }
+  })
+})
+
+describe('the images', () => {
+  it('encodes a PNG whose edges are anti-aliased and clipped', () => {
+    const canvas = new Canvas()
+    canvas.rect(-5, -5, 6.5, 6, 0xff8000)
+    const png = canvas.toPng()
+    expect(png.toString('latin1', 1, 4)).toBe('PNG')
+    const pixels = inflateSync(png.subarray(png.indexOf('IDAT') + 4))
+    expect(pixels).toHaveLength(canvas.height * (1 + 3 * canvas.width))
+    expect([...pixels.subarray(1, 10)]).toEqual([255, 128, 0, 128, 64, 0, 0, 0, 0])
+    expect(pixels.subarray(10).every((byte) => byte === 0)).toBe(true)
+  })
+
+  it('stays small enough for the chat to show each image without a preview', () => {
+    for (const draw of [harbour, containerSide, containerDoors, berthPlan, tideChart])
+      expect(draw(Date.now()).toPng().length, draw.name).toBeLessThan(128 * 1024)
   })
 })
 

@@ -11,16 +11,16 @@ import { acquireLock } from '@holdfast/db'
 import { type ServingNode, serveNode } from '../roles/serve-node.ts'
 import { fingerprint } from '../trust/certificates.ts'
 import { DemoBackup } from './backup.ts'
-import { Crowd } from './crowd.ts'
 import { DemoKeys } from './demo-keys.ts'
-import { electricians } from './duty-history.ts'
 import { guide, pagerOwners, people } from './facility.ts'
-import { deviceNames, fillDataFolder, upgradeDataFolder } from './fill.ts'
-import { Guide } from './guide.ts'
-import { SimulatedEquipment } from './simulated-equipment.ts'
-import { connectPager } from './simulated-pager.ts'
-import { SimulatedPerson } from './simulated-person.ts'
-import { Simulation, type Site } from './simulation.ts'
+import { electricians } from './history/duty-history.ts'
+import { deviceNames, fillDataFolder, upgradeDataFolder } from './history/fill.ts'
+import { Crowd } from './live/crowd.ts'
+import { Guide } from './live/guide.ts'
+import { SimulatedEquipment } from './live/simulated-equipment.ts'
+import { connectPager } from './live/simulated-pager.ts'
+import { SimulatedPerson } from './live/simulated-person.ts'
+import { Simulation, type Site } from './live/simulation.ts'
 import { seededRandom } from './wording.ts'
 
 /** Everybody's password is known, so nobody but this machine may sign in. */
@@ -40,6 +40,8 @@ export interface DemoOptions {
 
 export interface RunningDemo {
   url: string
+  /** The address of the channel in which a visitor triggers an alarm. */
+  trialUrl: string
   caFingerprint: string
   stop(reason: string): Promise<void>
 }
@@ -65,8 +67,13 @@ export async function runDemo(options: DemoOptions): Promise<RunningDemo> {
     await node.stop(reason)
   }
   try {
-    await simulate(await siteOf(node, running), keys, { ...options, dataDir }, running)
-    return { url: node.url, caFingerprint: node.caFingerprint, stop }
+    const channel = await simulate(await siteOf(node, running), keys, { ...options, dataDir }, running)
+    return {
+      url: node.url,
+      trialUrl: `${node.url}/messages?id=${channel}`,
+      caFingerprint: node.caFingerprint,
+      stop,
+    }
   } catch (error) {
     await stop('the demo could not start')
     throw error
@@ -102,13 +109,16 @@ async function siteOf(node: ServingNode, running: AsyncDisposableStack): Promise
   return { url, trust, fetch: running.use(createNodeFetch(trust)) }
 }
 
-/** Resolves once the site is healthy: it has a backup, its pagers are connected and its equipment has reported. */
+/**
+ * Resolves once the site is healthy: it has a backup, its pagers are connected and its equipment has reported.
+ * @returns the ID of the guide's channel
+ */
 async function simulate(
   site: Site,
   keys: DemoKeys,
   { dataDir, onTrouble }: DemoOptions,
   running: AsyncDisposableStack,
-): Promise<void> {
+): Promise<string> {
   const { secrets = {} } = keys
   const simulation = new Simulation(seededRandom(Date.now()), onTrouble)
   const { random } = simulation
@@ -125,7 +135,7 @@ async function simulate(
   )
   const technicians = crew.filter(({ name }) => electricians.includes(name))
   const equipment = new SimulatedEquipment(site, simulation, secrets)
-  const technician = crew.find(({ name }) => name === 'anil')
+  const technician = crew.find(({ name }) => name === 'elin')
   const bot = new Guide({ site, simulation, equipment, technician, token: secrets[guide.name] ?? '' })
   const backup = new DemoBackup(site, dataDir)
   running.defer(async () => {
@@ -142,4 +152,5 @@ async function simulate(
   simulation.every(backupEveryMs, () => backup.create())
   // The technicians arrive first, because a visitor may trigger the alarm at once.
   new Crowd({ site, simulation, people: [...new Set([...technicians, ...crew])] }).start()
+  return bot.channelId
 }

@@ -288,7 +288,7 @@ export const channels: readonly DemoChannel[] = [
     kind: 'open',
     topic: 'Trigger an alarm, take it and trace it',
     groups: [],
-    members: ['anil', 'sigrid', 'jonas'],
+    members: ['elin', 'sigrid', 'jonas'],
     by: 'ingrid',
     weight: 0,
   },

@@ -42,7 +42,7 @@ async function demo(flags: DemoFlags): Promise<void> {
     keep: flags.keep === true,
     onTrouble: (error) => note(`demo: ${error.message}`),
   })
-  const { url, caFingerprint } = running
+  const { url, trialUrl, caFingerprint } = running
   const recoveryKit = recoveryKitPath(resolve(flags.data))
   if (flags.json)
     printJson({
@@ -65,9 +65,10 @@ async function demo(flags: DemoFlags): Promise<void> {
         '                  Test the backup with its key under Backups. The backup’s copy stays on this computer.',
         '',
         'Try an alarm:',
-        `  1. Open Messages > ${guide.channel}, and select ${triggerEmoji} or write "alarm".`,
-        '  2. Select Acknowledge when it rings.',
-        '  3. Select Timeline on the alarm to see its rule and who was rung.',
+        `  1. Open Messages > ${guide.channel} (${trialUrl}).`,
+        `  2. Select ${triggerEmoji} below the welcome message, or write "alarm".`,
+        '  3. Select Acknowledge when it rings.',
+        '  4. Select Timeline on the alarm to see its rule and who was rung.',
         '',
         'Press Ctrl-C to stop. All data is fictional; do not enter real data.',
       ].join('\n'),

@@ -2,20 +2,18 @@
  * Fills a new data folder with the weeks before now: 1 the facility, made as `holdfast init` makes it, on a clock set back
  * · 2 what happened since, in the order of time, every step a command of the log · 3 who has read what.
  */
-import type { Authority } from '../data/authority.ts'
-import { openDataFolder } from '../data/data-folder.ts'
-import { NodeValues } from '../data/node-values.ts'
-import { createLogger } from '../platform/logger.ts'
-import { version } from '../platform/version.ts'
-import { workOffline } from '../roles/offline.ts'
-import { Files } from '../services/files/files.ts'
-import { SetupService } from '../services/identity/auth/setup.ts'
-import { NodeSettingsFile } from '../services/operations/settings/node-settings.ts'
-import type { PublicJwk } from '../trust/dpop.ts'
-import { alarmHistorySteps } from './alarm-history.ts'
-import type { DemoKeys } from './demo-keys.ts'
-import { dutySteps, ringFirstSteps } from './duty-history.ts'
-import { equipmentChannel, trialChannel } from './equipment.ts'
+import type { Authority } from '../../data/authority.ts'
+import { openDataFolder } from '../../data/data-folder.ts'
+import { NodeValues } from '../../data/node-values.ts'
+import { createLogger } from '../../platform/logger.ts'
+import { version } from '../../platform/version.ts'
+import { workOffline } from '../../roles/offline.ts'
+import { Files } from '../../services/files/files.ts'
+import { SetupService } from '../../services/identity/auth/setup.ts'
+import { NodeSettingsFile } from '../../services/operations/settings/node-settings.ts'
+import type { PublicJwk } from '../../trust/dpop.ts'
+import type { DemoKeys } from '../demo-keys.ts'
+import { equipmentChannel, trialChannel } from '../equipment.ts'
 import {
   channels,
   demoPassword,
@@ -24,7 +22,10 @@ import {
   otherDevices,
   ownerName,
   people,
-} from './facility.ts'
+} from '../facility.ts'
+import { between, type Random, seededRandom } from '../wording.ts'
+import { alarmHistorySteps } from './alarm-history.ts'
+import { dutySteps, ringFirstSteps } from './duty-history.ts'
 import { History, HistoryClock } from './history.ts'
 import {
   deviceSteps,
@@ -38,7 +39,6 @@ import {
 import { sceneSteps, scenesMs } from './scenes.ts'
 import { connectionSteps, type Secrets } from './site-history.ts'
 import { dayMs, historyDays, type Place, talkSteps } from './talk-history.ts'
-import { between, type Random, seededRandom } from './wording.ts'
 
 const seed = 7443
 const minuteMs = 60_000
@@ -151,7 +151,7 @@ async function writeHistory(
   ])
   clock.at = now - minuteMs / 2
   await markWhatWasRead(history, random)
-  await rememberSigns(history, random, now)
+  await setLastSeen(history, random, now)
 }
 
 /** The owner's unread entries by channel. She has read all other channels. */
@@ -168,10 +168,12 @@ async function markWhatWasRead(history: History, random: Random): Promise<void> 
   for (const channel of directory.channels.values()) {
     const rows = [...channel.members.keys()].map((personNo): [number, number, number, number] => {
       const person = directory.peopleByNo.get(personNo)
+      // An unread safety alert would greet its reader with the banner for urgent messages.
+      const isCurrent = channel.kind === 'announcement' || random() < 0.6
       const behind =
         person?.name === ownerName
           ? (ownerUnread[channel.name ?? ''] ?? Number(channel.id === unreadDirect))
-          : random() < 0.6
+          : isCurrent
             ? 0
             : between(random, 1, 40)
       // An author has read the messages before their own.
@@ -183,8 +185,8 @@ async function markWhatWasRead(history: History, random: Random): Promise<void> 
   }
 }
 
-/** Last signs of life: some minutes ago, some days, one never. */
-async function rememberSigns(history: History, random: Random, now: number): Promise<void> {
+/** Sets when people and devices were last seen: minutes ago, days ago, or never. */
+async function setLastSeen(history: History, random: Random, now: number): Promise<void> {
   const { directory } = history.core
   const ago = (): number => {
     const kind = random()

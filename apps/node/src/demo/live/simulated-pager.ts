@@ -2,7 +2,8 @@
 import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import { get } from 'node:https'
-import { credentialHash, thumbprintOf, topicOf } from '../services/alarms/pagers/pager-credential.ts'
+import { credentialHash, thumbprintOf, topicOf } from '../../services/alarms/pagers/pager-credential.ts'
+import { tlsClientOptions } from '../../trust/tls-client.ts'
 import type { Simulation, Site } from './simulation.ts'
 
 const reconnectMs = [1000, 3000] as const
@@ -15,7 +16,8 @@ export async function connectPager(
 ): Promise<void> {
   const { user, password } = login
   const url = `${site.url}/${topicOf(thumbprintOf(credentialHash(user, password)))}/json`
-  const request = get(url, { ca: site.trust.ca, auth: `${user}:${password}`, agent: false })
+  const tls = tlsClientOptions({ ca: site.trust.ca })
+  const request = get(url, { ...tls, auth: `${user}:${password}`, agent: false })
   const close = () => request.destroy()
   simulation.signal.addEventListener('abort', close)
   const closed = new Promise<void>((resolve) => request.on('error', () => {}).on('close', resolve)).then(() =>

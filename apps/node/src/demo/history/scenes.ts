@@ -1,14 +1,14 @@
 /** The latest conversations, which a visitor sees first: images, a direct message and mentions for the owner. */
 import { Readable } from 'node:stream'
-import { newId } from '../platform/random.ts'
-import type { Files } from '../services/files/files.ts'
-import { trialChannel, trialSource, weatherChannel } from './equipment.ts'
-import { guide, ownerName, triggerEmoji } from './facility.ts'
+import { newId } from '../../platform/random.ts'
+import type { Files } from '../../services/files/files.ts'
+import { trialChannel, trialSource, weatherChannel } from '../equipment.ts'
+import { guide, ownerName, triggerEmoji } from '../facility.ts'
+import type { Canvas } from '../images/canvas.ts'
+import { berthPlan, tideChart } from '../images/charts.ts'
+import { containerDoors, containerSide } from '../images/container.ts'
+import { harbour } from '../images/harbour.ts'
 import type { History, Step } from './history.ts'
-import type { Canvas } from './images/canvas.ts'
-import { berthPlan, tideChart } from './images/charts.ts'
-import { containerDoors, containerSide } from './images/container.ts'
-import { harbour } from './images/harbour.ts'
 
 const minuteMs = 60_000
 /** The scenes lie within this time before the start. */
@@ -129,7 +129,7 @@ function scenes(now: number): Scene[] {
 }
 
 export function sceneSteps(now: number, files: Files): Step[] {
-  return scenes(now).flatMap((scene) =>
+  const messages = scenes(now).flatMap((scene) =>
     scene.lines.map((line) => ({
       at: now - line.minutesAgo * minuteMs,
       apply: async (history: History) => {
@@ -141,6 +141,13 @@ export function sceneSteps(now: number, files: Files): Step[] {
       },
     })),
   )
+  // As a favourite, the channel stays at the top of the list.
+  const favour: Step['apply'] = (history) =>
+    history.perform(history.channel(trialChannel).id, ownerName, {
+      name: 'prefer',
+      data: { favourite: true },
+    })
+  return [{ at: now - scenesMs, apply: favour }, ...messages]
 }
 
 async function post(history: History, files: Files, channelId: string, line: SceneLine): Promise<void> {

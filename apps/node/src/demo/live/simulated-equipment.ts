@@ -1,10 +1,10 @@
 /** The equipment's live traffic: reports through webhooks, and an occasional fault that the duty electrician takes. */
 import { heartbeatPath } from '@holdfast/api/contract/heartbeats'
-import { type Equipment, equipment, faultySources, weatherMast } from './equipment.ts'
+import { type Equipment, equipment, faultySources, weatherMast } from '../equipment.ts'
+import type { Secrets } from '../history/site-history.ts'
+import { pick } from '../wording.ts'
 import type { SimulatedPerson } from './simulated-person.ts'
 import type { Simulation, Site } from './simulation.ts'
-import type { Secrets } from './site-history.ts'
-import { pick } from './wording.ts'
 
 /** Minimum and maximum, in ms. */
 const pace = {

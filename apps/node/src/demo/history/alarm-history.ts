@@ -1,12 +1,12 @@
 /** Closed equipment alarms of the past weeks, which fill the alarm report. */
 import { priorities } from '@holdfast/api/contract/names'
-import { newId } from '../platform/random.ts'
-import type { Operation } from '../state/operations/codec.ts'
-import { alarmAck as ack, equipmentChannel, faultySources } from './equipment.ts'
-import { ownerName } from './facility.ts'
+import { newId } from '../../platform/random.ts'
+import type { Operation } from '../../state/operations/codec.ts'
+import { alarmAck as ack, equipmentChannel, faultySources } from '../equipment.ts'
+import { ownerName } from '../facility.ts'
+import { between, pick, type Random, seededRandom } from '../wording.ts'
 import type { History, Step } from './history.ts'
 import { dayMs, historyDays } from './talk-history.ts'
-import { between, pick, type Random, seededRandom } from './wording.ts'
 
 const seed = 112
 const minuteMs = 60_000

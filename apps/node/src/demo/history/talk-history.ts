@@ -1,9 +1,9 @@
 /** What was said in the past weeks, as steps of the history. */
-import { type Conversation, directTalk, talk } from './conversations.ts'
-import { weatherChannel, weatherMast } from './equipment.ts'
-import { channels, type DemoChannel, directs, ownerName, people } from './facility.ts'
+import { type Conversation, directTalk, talk } from '../conversations.ts'
+import { weatherChannel, weatherMast } from '../equipment.ts'
+import { channels, type DemoChannel, directs, ownerName, people } from '../facility.ts'
+import { between, misspelt, pick, type Random, spoken, weatherReport } from '../wording.ts'
 import type { Step } from './history.ts'
-import { between, misspelt, pick, type Random, spoken, weatherReport } from './wording.ts'
 
 const minuteMs = 60_000
 const hourMs = 3_600_000

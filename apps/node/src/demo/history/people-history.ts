@@ -1,14 +1,14 @@
 /** How the facility came to be and what its staff did since, as steps of the history. */
 import { createHash } from 'node:crypto'
 import { mayDecideDeviceOf } from '@holdfast/api/contract/policy'
-import { newId, randomToken } from '../platform/random.ts'
-import { deviceAuthority, issueDeviceCertificate } from '../trust/ca.ts'
-import type { PublicJwk } from '../trust/dpop.ts'
-import { issuerOf } from '../trust/files.ts'
-import { channels, directs, groups, otherDevices, ownerName, people } from './facility.ts'
+import { newId, randomToken } from '../../platform/random.ts'
+import { deviceAuthority, issueDeviceCertificate } from '../../trust/ca.ts'
+import type { PublicJwk } from '../../trust/dpop.ts'
+import { issuerOf } from '../../trust/files.ts'
+import { channels, directs, groups, otherDevices, ownerName, people } from '../facility.ts'
+import { between, pick, type Random } from '../wording.ts'
 import type { History, Step } from './history.ts'
 import { dayMs, type Place } from './talk-history.ts'
-import { between, pick, type Random } from './wording.ts'
 
 const minuteMs = 60_000
 const hourMs = 3_600_000

@@ -2,13 +2,13 @@
 import { createApi } from '@holdfast/api/client/api'
 import { deviceKeyOf, generateKeyPair } from '@holdfast/api/client/device-key'
 import { enrol, login } from '@holdfast/api/client/login'
-import { talk } from './conversations.ts'
-import { electricians } from './duty-history.ts'
-import { channels, demoPassword } from './facility.ts'
-import { imageChannels } from './scenes.ts'
+import { talk } from '../conversations.ts'
+import { channels, demoPassword } from '../facility.ts'
+import { electricians } from '../history/duty-history.ts'
+import { imageChannels } from '../history/scenes.ts'
+import { pick, spoken } from '../wording.ts'
 import type { SimulatedPerson } from './simulated-person.ts'
 import type { Simulation, Site } from './simulation.ts'
-import { pick, spoken } from './wording.ts'
 
 /** Bounds of the pace, all in milliseconds: at least, at most. */
 const pace = {
@@ -22,6 +22,8 @@ const pace = {
 } as const
 /** For this long, nobody talks in the channels with images. */
 const quietMs = 15 * 60_000
+/** The first conversation takes place where every visitor sees it. */
+const commonChannel = 'mess-room'
 /** People who may be away or gone at once. */
 const maxMissing = 5
 /** Devices that ask in one run; a person decides about each. */
@@ -65,16 +67,19 @@ export class Crowd {
     }
     simulation.every(pace.betweenGoings, () => this.goAndReturn())
     simulation.spawn(() => this.enrolDevices())
-    await this.conversation()
-    simulation.every(pace.betweenConversations, () => this.conversation())
+    await this.conversation(commonChannel)
+    simulation.every(pace.betweenConversations, () => this.conversation(this.nextChannel()))
   }
 
-  private async conversation(): Promise<void> {
+  private nextChannel(): string {
     const isEarly = Date.now() - this.startedAt < quietMs
-    const channel = pick(
+    return pick(
       this.o.simulation.random,
       this.weighted.filter((name) => !(isEarly && imageChannels.includes(name))),
     )
+  }
+
+  private async conversation(channel: string): Promise<void> {
     const ids = this.o.people.map((person) => ({ person, id: person.channelId(channel) }))
     const speakers = ids.filter(({ person, id }) => person.present && id !== null)
     const stock = talk[channel]

@@ -3,7 +3,7 @@ import { setMaxListeners } from 'node:events'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Fetch } from '@holdfast/api/client/api'
 import type { NodeTrust } from '@holdfast/api/client/node'
-import { between, type Random } from './wording.ts'
+import { between, type Random } from '../wording.ts'
 
 /** The demo's node, as its clients reach it. */
 export interface Site {

@@ -1,9 +1,13 @@
 /** Steps that connect the equipment, the pagers and the guide. They also complete a folder of an earlier release. */
-import { newId, randomToken } from '../platform/random.ts'
-import { credentialHash, newPagerPassword, thumbprintOf } from '../services/alarms/pagers/pager-credential.ts'
-import { hashToken, newProgramToken } from '../trust/tokens.ts'
-import { type Equipment, equipment } from './equipment.ts'
-import { guide, ownerName, pagerOwners } from './facility.ts'
+import { newId, randomToken } from '../../platform/random.ts'
+import {
+  credentialHash,
+  newPagerPassword,
+  thumbprintOf,
+} from '../../services/alarms/pagers/pager-credential.ts'
+import { hashToken, newProgramToken } from '../../trust/tokens.ts'
+import { type Equipment, equipment } from '../equipment.ts'
+import { guide, ownerName, pagerOwners } from '../facility.ts'
 import type { History, Step } from './history.ts'
 import { deciderOf } from './people-history.ts'
 
