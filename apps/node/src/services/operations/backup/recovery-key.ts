@@ -35,10 +35,10 @@ export async function parseRecoveryKey(text: string): Promise<RecoveryKey> {
   try {
     new Decrypter().addIdentity(secret)
     return await keyOf(secret)
-  } catch (error) {
+  } catch {
+    // The library's error quotes the key, so it is not kept as the cause.
     throw new RestoreRefusedError(
       'The backup key is mistyped: its checksum does not match. Compare each character with your paper copy.',
-      { cause: error },
     )
   }
 }
