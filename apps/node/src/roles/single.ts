@@ -54,7 +54,7 @@ export function single(options: NodeRoleOptions): NodeRole & { role: Role } {
   })
   const lost = new LostEntries(core)
   const files = new Files(shared)
-  const backups = new Backups({ ...shared, snapshots })
+  const backups = new Backups({ ...shared, snapshots, restore: prepareBeside })
   const certificates = certificatesPart(shared)
   const renewed = () => certificates.look()
   const sites: SiteUpdates = new SiteUpdates({ ...shared, edges: () => edges.registry.list() })

@@ -28,6 +28,15 @@ export const backupPayloads = {
   }),
   'backup.failed': fc.record({ node: nodeId, reason: line, scheduled: fc.boolean() }),
   'backup.proven': fc.record({ file: line, sha256: hash, index: fc.nat(), auditSeq: fc.nat() }),
+  'backup.testStarted': fc.record({ node: nodeId, file: line }),
+  'backup.testEnded': fc.record({
+    node: nodeId,
+    result: fc.oneof(
+      fc.record({ sha256: hash, index: fc.nat(), auditSeq: fc.nat() }),
+      fc.record({ fault: fc.constant('damaged'), lostFiles: fc.nat() }),
+    ),
+  }),
+  'backup.testFailed': fc.record({ file: line, fault: fc.constant('files-missing'), lostFiles: fc.nat() }),
   'backup.copied': fc.record({
     file: line,
     sha256: hash,

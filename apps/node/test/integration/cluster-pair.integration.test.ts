@@ -47,7 +47,7 @@ test('any member continues a single sign-on, and rejects a replayed code', async
 test('the backup of a member becomes a single node, which grows to a cluster again', async () => {
   const original = await shared.cluster()
   const [first, member] = original.nodes as [TestNode, TestNode]
-  const { keyFile, path } = await withKey(first)
+  const { key, keyFile, path } = await withKey(first)
   const anna = await first.newPerson()
   const channel = await first.newChannel([anna])
   const sender = first.sdk(anna)
@@ -55,6 +55,13 @@ test('the backup of a member becomes a single node, which grows to a cluster aga
   // The other member's backup must hold all that the first one acknowledged. It makes none before it has received the CA key.
   const { file } = await eventually('a backup of the member', () =>
     backUp(member, original.api(member)).catch(() => null),
+  )
+  // The member tests its backup while messages are sent, and the other member shows the result.
+  await original.api(member).backups.test.mutate({ file, key: key.secret })
+  await sender.send(channel, 'during the test')
+  await eventually(
+    'the test',
+    async () => (await first.owner.api.backups.status.query()).proven?.file === file,
   )
   const [from, dataDir] = [join(member.dataDir, 'backups', file), join(path, 'data')]
   done(await holdfast(['backup', 'restore', from, '--data', dataDir, '--key-file', keyFile]))

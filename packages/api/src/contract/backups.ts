@@ -1,6 +1,7 @@
 /** Backups: inputs, views, and the service behind the procedures. */
 
 import * as z from 'zod'
+import type { BackupTestFailedInput, FailedBackupTest, RunningBackupTest } from './backup-test.ts'
 import type { Caller } from './calls.ts'
 import type { NodeText } from './node-text.ts'
 import { timeOfDaySchema } from './time-schemas.ts'
@@ -58,6 +59,13 @@ export const backupFileInput = z.object({
     .regex(/^[^./\\\0][^/\\\0]*\.hfbackup$/, 'is not a backup file name'),
 })
 export type BackupFileInput = z.output<typeof backupFileInput>
+
+export const backupTestInput = backupFileInput.extend({
+  /** The secret backup key, or the text of its file. */
+  key: z.string().min(1).max(4096),
+  allowUnsigned: z.boolean().optional(),
+})
+export type BackupTestInput = z.output<typeof backupTestInput>
 
 export const backupProofInput = z.object({
   file: z.string().min(1).max(255),
@@ -164,8 +172,12 @@ export interface BackupStatus {
   lastCopy: { at: number; location: string } | null
   /** When this node makes the next one; null: it makes none by itself. */
   nextAt: number | null
-  /** When a backup was last proven, and the moment that it holds. */
-  proven: { at: number; file: string; index: number } | null
+  /** The facility's latest successful test. `by` is the display name of the user who ran it; null: unknown. */
+  proven: { at: number; file: string; index: number; by: string | null } | null
+  /** The test that this node is running. */
+  testing: RunningBackupTest | null
+  /** The facility's latest test, if it failed. */
+  failedTest: FailedBackupTest | null
 }
 
 export interface BackupFile {
@@ -205,6 +217,10 @@ export interface BackupsApi {
   setKey(value: BackupKeyInput, caller: Caller): Promise<BackupSettings>
   /** Deletes a file of this node's folder. */
   remove(value: BackupFileInput, caller: Caller): Promise<void>
+  /** Starts a trial restore of a file in this node's folder; `status` shows its progress and result. */
+  test(value: BackupTestInput, caller: Caller): Promise<RunningBackupTest>
+  /** Records that a file failed a test elsewhere. */
+  testFailed(value: BackupTestFailedInput, caller: Caller): Promise<void>
   /** Records that a file was tested elsewhere, with the key. */
   proven(value: BackupProofInput, caller: Caller): Promise<void>
   /** Resumes everything that a restore drill pauses. Does nothing outside a drill. */

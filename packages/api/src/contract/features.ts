@@ -102,6 +102,8 @@ export const features = {
   dutyCycles: '0.5.0',
   /** Nodes record rings and skipped people. An older core closes an edge node's link at a batch of them. */
   alarmTimeline: '0.5.0',
+  /** Running and failed backup tests are recorded. */
+  backupTests: '0.5.0',
   /** The holders of duty roles are recorded, and told of every change. */
   dutyHistory: '0.5.0',
   /** Direct conversations can follow the facility's retention. */

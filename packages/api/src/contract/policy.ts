@@ -281,6 +281,8 @@ export const policy = {
   'backups.setKey': { who: ['owner'], result: 'keys' },
   // Like `backupTarget.set`: the node starts to write to the target and to prune it.
   'backups.endDrill': { who: ['owner', 'operator'], result: 'erases' },
+  'backups.test': { who: ['owner', 'operator'], result: 'runs' },
+  'backups.testFailed': { who: ['owner', 'operator'], result: 'runs' },
   'backups.proven': { who: ['owner', 'operator'], result: 'runs' },
   // On a node that is not set up, with the code on its console.
   'restore.upload': { who: 'public', result: 'enters' },

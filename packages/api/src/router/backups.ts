@@ -1,8 +1,10 @@
+import { backupTestFailedInput } from '../contract/backup-test.ts'
 import {
   backupFileInput,
   backupKeyInput,
   backupProofInput,
   backupSettingsInput,
+  backupTestInput,
 } from '../contract/backups.ts'
 import { procedure, router } from './trpc.ts'
 
@@ -20,6 +22,12 @@ export const backups = router({
     .input(backupFileInput)
     .mutation(({ ctx, input }) => ctx.services.backups.remove(input, ctx.caller)),
   endDrill: procedure.mutation(({ ctx }) => ctx.services.backups.endDrill(ctx.caller)),
+  test: procedure
+    .input(backupTestInput)
+    .mutation(({ ctx, input }) => ctx.services.backups.test(input, ctx.caller)),
+  testFailed: procedure
+    .input(backupTestFailedInput)
+    .mutation(({ ctx, input }) => ctx.services.backups.testFailed(input, ctx.caller)),
   proven: procedure
     .input(backupProofInput)
     .mutation(({ ctx, input }) => ctx.services.backups.proven(input, ctx.caller)),

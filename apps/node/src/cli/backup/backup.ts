@@ -204,6 +204,12 @@ async function status(flags: NodeFlags): Promise<void> {
   if (view.isDrill)
     print(red('This node is a restore drill and copies no backups. To resume: holdfast backup end-drill'))
   if (view.running !== null) print(`A backup is in progress (${view.running.step}).`)
+  if (view.failedTest)
+    print(
+      red(
+        `The test of ${view.failedTest.file} failed ${age(view.failedTest.at)} ago. ${view.failedTest.message}`,
+      ),
+    )
   if (view.failure !== null) print(red(`Failed ${age(view.failure.at)} ago: ${view.failure.message}`))
 }
 

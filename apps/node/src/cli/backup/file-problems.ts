@@ -5,13 +5,10 @@ import { filesFolder, filesOf } from '../../services/operations/backup/backup-fi
 import type { About } from '../../services/operations/backup/format.ts'
 import type { BackupHead } from '../../services/operations/backup/read-backup.ts'
 import type { LostFiles } from '../../services/operations/backup/restore-files.ts'
+import { excludesFiles } from '../../services/operations/backup/test-result.ts'
 import { count } from '../output.ts'
 
 type Made = Pick<About, 'files' | 'filesOmitted'>
-
-/** Whether the schedule excluded the files. Version 0.2 did not record a full disk, so its backups count as deliberate. */
-export const excludesFiles = ({ files, filesOmitted }: Made): boolean =>
-  files == null && filesOmitted === undefined
 
 /** After a restore or trial restore. @param made the signed manifest */
 export function fileProblems(

@@ -1,5 +1,6 @@
 import { tmpdir } from 'node:os'
 import { basename } from 'node:path'
+import { type BackupTestFault, backupTestFailedInput } from '@holdfast/api/contract/backup-test'
 import { contentText, unsignedBackupText } from '@holdfast/api/contract/backups'
 import { nameSchema } from '@holdfast/api/contract/names'
 import type { Command } from 'commander'
@@ -37,7 +38,7 @@ export function verifyCommand(): Command {
     .argument('<file>', 'backup file')
     .option('--key-file <file>', 'file with the backup key; - reads standard input')
     .option('--work <dir>', 'folder for the decrypted copy; default: the system’s temporary folder')
-    .option('--no-record', 'do not record the successful test in the facility')
+    .option('--no-record', 'do not record the result in the facility')
     .option('--without-files', 'succeed even if attached files are missing, as in a download without files')
     .option('--allow-unsigned', 'test an unsigned backup')
     .addHelpText(
@@ -77,6 +78,7 @@ async function verify(file: string, flags: VerifyFlags): Promise<void> {
   if (flags.keyFile === undefined) return verifyOuter(file, flags)
   const key = await readKey(flags.keyFile)
   const { proveBackup } = await import('../../roles/restore/prove.ts')
+  const { faultOfError, resultOf } = await import('../../services/operations/backup/test-result.ts')
   const startedAt = performance.now()
   const proven = await readable(file, () =>
     proveBackup({
@@ -85,12 +87,21 @@ async function verify(file: string, flags: VerifyFlags): Promise<void> {
       workFolder: flags.work ?? tmpdir(),
       allowUnsigned: flags.allowUnsigned ?? false,
       say: sayer(flags),
+    }).catch(async (error: unknown) => {
+      await recordFailure({ fault: faultOfError(error), lostFiles: 0 }, { file, flags })
+      throw error
     }),
   )
   const tookMs = Math.round(performance.now() - startedAt)
   const problems = await problemsOf(file, proven)
-  const isComplete = problems.length === 0
-  const recorded = isComplete && flags.record && (await record(proven, { file, flags }))
+  const result = resultOf(proven)
+  const isComplete = !('fault' in result)
+  if (!isComplete && !flags.withoutFiles) await recordFailure(result, { file, flags })
+  const recorded =
+    isComplete &&
+    (await record(proven.manifest.facility, flags, (backups) =>
+      backups.proven.mutate({ file: basename(file), ...result }),
+    ))
   if (flags.json) printJson({ proven: isComplete, recorded, tookMs, ...summary(proven), problems })
   else {
     const seconds = (tookMs / 1000).toFixed(1)
@@ -182,7 +193,7 @@ async function tell({
   audit,
   caFingerprint,
 }: PreparedNode): Promise<void> {
-  const { excludesFiles } = await import('./file-problems.ts')
+  const { excludesFiles } = await import('../../services/operations/backup/test-result.ts')
   print(
     `Backup of ${dateTime(manifest.createdAt)} on ${manifest.node.name}, log index ${manifest.index}: ${count(messages, 'message')}, ${count(people, 'person', 'people')}, ${count(manifest.audit.seq, 'audit event')}, ${count(audit.checkpoints, 'signed checkpoint')}.`,
   )
@@ -264,11 +275,15 @@ async function readable<T>(file: string, work: () => Promise<T>): Promise<T> {
   }
 }
 
-/** Tells the facility, where somebody is signed in to it. A failure to do so says nothing about the backup. */
+type BackupCalls = Awaited<ReturnType<typeof openRemote>>['api']['backups']
+
+/** Records a result in the backup's facility, if the user is signed in to it. A failure to record does not fail the test. */
 async function record(
-  { head, manifest }: PreparedNode,
-  { file, flags }: { file: string; flags: VerifyFlags },
+  backupFacility: string,
+  flags: VerifyFlags,
+  send: (backups: BackupCalls) => Promise<unknown>,
 ): Promise<boolean> {
+  if (!flags.record) return false
   if ((await loadProfile(flags.profile))?.token == null) {
     note('The test was not recorded: you are not signed in (holdfast login).')
     return false
@@ -276,18 +291,24 @@ async function record(
   try {
     await using remote = await openRemote(flags)
     const { facility } = await remote.api.setup.state.query()
-    if (facility !== manifest.facility)
+    if (facility !== backupFacility)
       throw new CommandError(`this profile is for another facility (${facility ?? ''})`)
-    const { index, audit } = manifest
-    await remote.api.backups.proven.mutate({
-      file: basename(file),
-      sha256: head.sha256,
-      index,
-      auditSeq: audit.seq,
-    })
+    await send(remote.api.backups)
     return true
   } catch (error) {
     note(`The test was not recorded: ${(error as Error).message}`)
     return false
   }
+}
+
+/** Records only the faults of a backup whose header names its facility, and not those of the key or of this machine. */
+async function recordFailure(
+  fault: BackupTestFault,
+  { file, flags }: { file: string; flags: VerifyFlags },
+): Promise<void> {
+  const failure = backupTestFailedInput.safeParse({ file: basename(file), ...fault })
+  const { readHead } = await import('../../services/operations/backup/read-backup.ts')
+  const head = await readHead(file).catch(() => null)
+  if (failure.success && head !== null && (await loadProfile(flags.profile))?.token != null)
+    await record(head.about.facility, flags, (backups) => backups.testFailed.mutate(failure.data))
 }

@@ -93,7 +93,7 @@ export const consoleQueries = {
   'settings.node': on('audit'),
   'alerts.config': on('audit', 'channel'),
   'alerts.resolved': { ...on('alert'), at: ({ now }) => [now + resolvedAlertsMs] },
-  'backups.status': on('backup', 'alert', 'setting'),
+  'backups.status': on('backup', 'alert', 'setting', 'audit'),
   'backups.list': on('backup', 'audit', 'setting:backup-proofs'),
   'backupTarget.status': on('backup', 'audit', 'node', 'edge'),
 } satisfies Declarations

@@ -11,6 +11,7 @@
 import { X509Certificate } from 'node:crypto'
 import { basename, join } from 'node:path'
 import type { AuditVerdict } from '@holdfast/api/contract/audit'
+import type { RestoreStep } from '@holdfast/api/contract/backup-test'
 import { type BackupContent, unsignedBackupText } from '@holdfast/api/contract/backups'
 import { clusterMigrations, MigrationError, migrate, openDatabase } from '@holdfast/db'
 import type Database from 'better-sqlite3'
@@ -33,6 +34,15 @@ import { messageKey } from '../../state/keys.ts'
 import { StateMachine } from '../../state/machine.ts'
 import { fingerprint } from '../../trust/certificates.ts'
 import { workOffline } from '../offline.ts'
+
+const stepTexts: Record<RestoreStep, string> = {
+  checksum: "verifying the file's SHA-256",
+  decrypt: 'decrypting',
+  database: 'checking the database',
+  files: 'copying and checking attached files',
+  adopt: 'adopting the restored data',
+  audit: 'verifying the audit log',
+}
 
 export interface PreparedNode {
   head: BackupHead
@@ -65,24 +75,31 @@ export async function prepareNode(options: {
   allowUnsigned?: boolean
   /** The node starts with its outgoing connections paused. */
   isDrill?: boolean
-  say?: (step: string) => void
+  /** Disk space that must stay free, beyond the usual reserve. */
+  reserveBytes?: number
+  say?: (text: string, step: RestoreStep) => void
 }): Promise<PreparedNode> {
-  const { file, key, folder, isTrial = false, isDrill = false, say = () => {} } = options
+  const { file, key, folder, isTrial = false, isDrill = false, reserveBytes = 0 } = options
+  const say = (step: RestoreStep) => options.say?.(stepTexts[step], step)
   const name = basename(file)
-  say("verifying the file's SHA-256")
+  say('checksum')
   const head = await checkOuter(file)
   // A forger leaves the signature out.
   if (!head.about.signed && !options.allowUnsigned)
     throw new BackupError('unsigned', `${name} is not signed. ${unsignedBackupText}`)
-  say('decrypting')
+  say('decrypt')
   const places = await filesOf(file, head)
-  const fileBytes = isTrial ? 0 : lengthOfAll([...(places?.values() ?? [])])
-  const manifest = await unpack(file, { head, key, folder, fileBytes })
-  say('checking the database')
+  const attached = [...(places?.values() ?? [])]
+  // A trial keeps one attached file at a time.
+  const fileBytes = isTrial
+    ? attached.reduce((most, { bytes }) => Math.max(most, bytes), 0)
+    : lengthOfAll(attached)
+  const manifest = await unpack(file, { head, key, folder, fileBytes: fileBytes + reserveBytes })
+  say('database')
   const counts = checkCopy(join(folder, 'cluster.db'), { manifest, name })
-  if (places !== null) say('copying and checking attached files')
+  if (places !== null) say('files')
   const { files, lostFiles } = await restoreFiles(places, { folder, key, isTrial })
-  say('adopting the restored data')
+  say('adopt')
   const nodeName = options.nodeName ?? manifest.node.name
   const taken = await takeOver(folder, { manifest, nodeName, sha256: head.sha256, isDrill })
   await writeRestoredNote(folder, {
@@ -90,7 +107,7 @@ export async function prepareNode(options: {
     at: Date.now(),
     missingFiles: files.missing,
   })
-  say('verifying the audit log')
+  say('audit')
   const audit = await verifyAudit({ folder: join(folder, 'audit'), database: join(folder, 'cluster.db') })
   if (!audit.ok)
     throw new BackupError('unsound', `The audit log in ${name} failed verification: ${audit.faults[0]}.`)

@@ -1,6 +1,12 @@
 /** What the state knows of backups: settings, the newest of each node, and what was proven. */
 
-import type { BackupCopy, BackupMade, BackupSettingsInput } from '@holdfast/api/contract/backups'
+import type { BackupTestFault } from '@holdfast/api/contract/backup-test'
+import type {
+  BackupCopy,
+  BackupMade,
+  BackupProofInput,
+  BackupSettingsInput,
+} from '@holdfast/api/contract/backups'
 import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { beginBranch } from '../branches.ts'
 import type { Directory } from '../directory.ts'
@@ -13,6 +19,13 @@ import { type NewNode, takeOver } from './take-over.ts'
 /** The public half of the recovery key on paper, for which backups and files are encrypted; null: there is none. */
 export const recoveryRecipient = (directory: Pick<Directory, 'settings'>): string | null =>
   directory.settings.get('backup').recipient ?? null
+
+/** Whether a member is testing this backup. Members may share a backup folder. */
+export const isBeingTested = (
+  { settings, nodes }: Pick<Directory, 'settings' | 'nodes'>,
+  file: string,
+): boolean =>
+  Object.entries(settings.get('backup-tests')).some(([node, tested]) => tested === file && nodes.has(node))
 
 /** Proofs that are kept: more than a facility keeps backups. */
 export const keptProofs = 200
@@ -74,11 +87,7 @@ const failed: Handler<{ node: string; reason: string; scheduled: boolean }> = (a
   })
 }
 
-const proven: Handler<{ file: string; sha256: string; index: number; auditSeq: number }> = (
-  applying,
-  p,
-  actor,
-) => {
+const proven: Handler<BackupProofInput> = (applying, p, actor) => {
   const known = applying.directory.settings.get('backup-proofs')
   const all = Object.entries({ ...known, [p.sha256]: { at: applying.at, file: p.file, index: p.index } })
   const newest = all.toSorted(([, a], [, b]) => b.at - a.at).slice(0, keptProofs)
@@ -88,6 +97,34 @@ const proven: Handler<{ file: string; sha256: string; index: number; auditSeq: n
     target: p.sha256.slice(0, 16),
     detail: { file: p.file, sha256: p.sha256, index: p.index, auditSeq: p.auditSeq },
   })
+}
+
+const testStarted: Handler<{ node: string; file: string }> = (applying, { node, file }, actor) => {
+  storeSetting(applying, 'backup-tests', { ...applying.directory.settings.get('backup-tests'), [node]: file })
+  applying.audit(actor, { action: 'backup.test-started', target: node, detail: { file } })
+}
+
+const testFailed: Handler<BackupTestFault & { file: string }> = (
+  applying,
+  { file, fault, lostFiles },
+  actor,
+) => {
+  applying.audit(actor, {
+    action: 'backup.test-failed',
+    target: 'facility',
+    detail: { file, fault, lostFiles },
+  })
+}
+
+export type TestResult = BackupTestFault | Omit<BackupProofInput, 'file'>
+
+/** Does nothing if the node is testing no file, so that a retry records the result once. */
+const testEnded: Handler<{ node: string; result: TestResult }> = (applying, { node, result }, actor) => {
+  const { [node]: file, ...others } = applying.directory.settings.get('backup-tests')
+  if (file === undefined) return
+  storeSetting(applying, 'backup-tests', others)
+  if ('fault' in result) testFailed(applying, { file, ...result }, actor)
+  else proven(applying, { file, ...result }, actor)
 }
 
 /** A backup is outside the machine that made it; the newest such one is kept. */
@@ -167,6 +204,9 @@ export const backupHandlers = {
   'backup.made': { apply: made, by: 'node' },
   'backup.failed': { apply: failed, by: 'node' },
   'backup.proven': { apply: proven, by: 'person' },
+  'backup.testStarted': { apply: testStarted, by: 'person', feature: 'backupTests' },
+  'backup.testEnded': { apply: testEnded, by: 'node', feature: 'backupTests' },
+  'backup.testFailed': { apply: testFailed, by: 'person', feature: 'backupTests' },
   'backup.copied': { apply: copied, by: 'node' },
   'backup.deleted': { apply: deleted, by: 'node' },
   'backup.restored': { apply: restored, by: 'node' },

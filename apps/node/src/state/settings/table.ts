@@ -159,6 +159,8 @@ export const settingsByKey = {
   'backup-made': map(backupMade),
   /** Verified backups, by the file's SHA-256. */
   'backup-proofs': map(z.object({ at: time, file: text, index: z.int() })),
+  /** The file that each node is testing, by node ID. No node prunes it meanwhile. */
+  'backup-tests': map(text),
   'backup-outside': optional(backupCopy),
   /** `sealed` is the password. */
   'backup-target': setting(

@@ -82,7 +82,7 @@ interface Retention {
   keep: number
   /** Name of the one that was just made. It is the newest, whatever the others say: the state may have gone back. */
   made?: string
-  /** Whether somebody downloads it; then it stays until the next time. */
+  /** Whether it is being downloaded or tested; then it stays until the next backup. */
   isInUse?: ((name: string) => boolean) | undefined
 }
 

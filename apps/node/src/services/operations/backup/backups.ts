@@ -1,6 +1,7 @@
 /** Makes this node's backups: when asked, and by the facility's schedule. */
 
 import { join } from 'node:path'
+import type { BackupTestFailedInput, RunningBackupTest } from '@holdfast/api/contract/backup-test'
 import {
   type BackupCopy,
   type BackupFileInput,
@@ -13,6 +14,7 @@ import {
   type BackupSettingsInput,
   type BackupStatus,
   type BackupsApi,
+  type BackupTestInput,
   backupKeep,
 } from '@holdfast/api/contract/backups'
 import type { Caller } from '@holdfast/api/contract/calls'
@@ -35,7 +37,7 @@ import type { Clock } from '../../../platform/clock.ts'
 import { Job, ReportedError } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import { wording } from '../../../platform/texts.ts'
-import { recoveryRecipient } from '../../../state/apply/backup.ts'
+import { isBeingTested, recoveryRecipient } from '../../../state/apply/backup.ts'
 import { type Actor, callerActor, systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
@@ -43,6 +45,7 @@ import { settingUpdatedAt } from '../../../state/settings/settings.ts'
 import { issuerOf, trustPaths } from '../../../trust/files.ts'
 import { BackupDisk } from './backup-disk.ts'
 import { listBackups, sweepTemporary } from './backup-folder.ts'
+import { BackupTests, type BackupTestsOptions } from './backup-tests.ts'
 import { type CreatedBackup, createBackup, KeysReplacedError } from './create-backup.ts'
 import { type KeptBackup, KeptBackups } from './kept-backups.ts'
 import { updateProtectionAlerts } from './protection-alerts.ts'
@@ -52,6 +55,7 @@ import { StickCopies } from './stick-copies.ts'
 import { backupFolderOf } from './targets/node-folder.ts'
 import { TargetCopies } from './targets/target-copies.ts'
 import { TargetSettings } from './targets/target-settings.ts'
+import { latestTests } from './test-history.ts'
 
 /** How often the schedule is looked at. */
 const tickMs = 30_000
@@ -69,6 +73,7 @@ export interface BackupsOptions {
   log: Log
   nodeCalls: NodeCalls
   snapshots: Pick<SnapshotSource, 'take'>
+  restore: BackupTestsOptions['restore']
   /** Whether this node does what one node does for all. */
   leads: () => boolean
   alerts: Alerts
@@ -80,6 +85,7 @@ export interface BackupsOptions {
 
 export class Backups implements BackupsApi {
   readonly copies: TargetCopies
+  readonly tests: BackupTests
   private readonly o: BackupsOptions
   private readonly target: TargetSettings
   private readonly startedAt: number
@@ -105,6 +111,7 @@ export class Backups implements BackupsApi {
     this.startedAt = clock.now()
     this.disk = new BackupDisk(values, folders)
     this.kept = new KeptBackups({ folder: this.folder, nodeId: folder.identity.nodeId, proposer, logger })
+    this.tests = new BackupTests(options, this.kept)
     this.sticks = new StickCopies({
       paths: appliancePaths(readEnvironment().machineRoot),
       isOn: () => this.settings().stick && !isRestoreDrill(options.directory),
@@ -130,6 +137,7 @@ export class Backups implements BackupsApi {
 
   start(): void {
     const { logger } = this.o
+    this.tests.start()
     sweepTemporary(this.folder, this.o.folder.identity.nodeId).catch((error: Error) =>
       logger.warn({ err: error }, 'the backup folder could not be cleaned up'),
     )
@@ -137,7 +145,7 @@ export class Backups implements BackupsApi {
 
   async stop(): Promise<void> {
     this.abort.abort()
-    await Promise.all([this.work, this.copies.job.stop()])
+    await Promise.all([this.work, this.tests.stop(), this.copies.job.stop()])
   }
 
   settings(): BackupSettings {
@@ -157,7 +165,8 @@ export class Backups implements BackupsApi {
 
   status(): BackupStatus {
     const { directory } = this.o
-    const proofs = Object.values(directory.settings.get('backup-proofs'))
+    const [proof] = Object.values(directory.settings.get('backup-proofs')).toSorted((a, b) => b.at - a.at)
+    const { passedBy, failed } = latestTests(this.o.db, directory)
     const outside = directory.settings.get('backup-outside')
     return {
       settings: this.settings(),
@@ -170,7 +179,9 @@ export class Backups implements BackupsApi {
       outside,
       lastCopy: outside && { at: outside.createdAt, location: locationOf(outside) },
       nextAt: this.nextAt(),
-      proven: proofs.toSorted((a, b) => b.at - a.at)[0] ?? null,
+      proven: proof === undefined ? null : { ...proof, by: passedBy },
+      testing: this.tests.running,
+      failedTest: failed,
     }
   }
 
@@ -191,6 +202,11 @@ export class Backups implements BackupsApi {
   }
 
   async remove({ file }: BackupFileInput, caller: Caller): Promise<void> {
+    if (isBeingTested(this.o.directory, file))
+      throw new HoldfastError(
+        'conflict',
+        msg`This backup is being tested. Delete it after the test has finished.`,
+      )
     await this.kept.remove(file, callerActor(caller))
   }
 
@@ -222,6 +238,14 @@ export class Backups implements BackupsApi {
       await proposer.propose('backup.configure', actor, { version, change: { recipient } })
     else await proposer.propose('backup.key', actor, { version, recipient, signingKey })
     return this.settings()
+  }
+
+  test(value: BackupTestInput, caller: Caller): Promise<RunningBackupTest> {
+    return this.tests.begin(value, callerActor(caller))
+  }
+
+  async testFailed(value: BackupTestFailedInput, caller: Caller): Promise<void> {
+    await this.o.proposer.propose('backup.testFailed', callerActor(caller), value)
   }
 
   async proven(value: BackupProofInput, caller: Caller): Promise<void> {
@@ -280,7 +304,7 @@ export class Backups implements BackupsApi {
         signingKey: this.signingKey(),
         filesFolder: this.settings().files ? join(folder.path, 'files') : null,
         keep: this.settings().keep,
-        isInUse: (name) => this.kept.isInUse(name),
+        isInUse: (name) => this.kept.isInUse(name) || isBeingTested(directory, name),
         areKeysReplaced: () => fileKeys.get() !== fileKey && this.settings().recipient !== recipient,
         snapshots: this.o.snapshots,
         readIndex: () => this.o.log.readIndex(),
@@ -432,13 +456,13 @@ function locationOf({ to, place, by }: BackupCopy): string {
 const noKey = () =>
   new HoldfastError(
     'conflict',
-    'The facility has no backup key to encrypt backups with. Create one: holdfast backup key create',
+    'The facility has no backup key to encrypt backups with. Create one on the Backups page, or with: holdfast backup key create',
   )
 
 export const backupsPart = (backups: Backups): Part => ({
   name: 'backups',
   api: { backups, backupTarget: backups.copies },
-  jobs: [backups.job, backups.copies.job],
+  jobs: [backups.job, backups.copies.job, backups.tests.job],
   start: () => backups.start(),
   stop: () => backups.stop(),
 })

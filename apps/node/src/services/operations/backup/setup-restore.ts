@@ -53,7 +53,7 @@ export interface SetupRestoreOptions {
   prepare: (
     request: { file: string; key: RecoveryKey; folder: string; allowUnsigned: boolean; isDrill: boolean },
     running: { signal: AbortSignal; say: (step: string) => void },
-  ) => Promise<void>
+  ) => Promise<unknown>
   /** Stops this node and starts it again. */
   restart: (reason: string) => void
   logger: Logger

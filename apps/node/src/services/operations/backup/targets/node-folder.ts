@@ -9,6 +9,7 @@ import type { NodeCalls } from '../../../../data/calls/node-calls.ts'
 import { diskLevel, diskSpace } from '../../../../platform/disk.ts'
 import { ensureDir, syncFolder } from '../../../../platform/files.ts'
 import { removeGently } from '../../../../platform/gentle-removal.ts'
+import { isBeingTested } from '../../../../state/apply/backup.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { supports } from '../../../../state/feature-gates.ts'
 import { lengthOfAll, readParts } from '../backup-files.ts'
@@ -47,9 +48,13 @@ export const backupFolderOf = ({ folder, config }: Omit<NodeFoldersOptions, 'nod
 
 /** Lets this node receive copies, and returns the function that opens another node's folder. */
 export function defineNodeFolders(
-  options: NodeFoldersOptions & { directory: Pick<Directory, 'nodes' | 'edges'> },
+  options: NodeFoldersOptions & { directory: Pick<Directory, 'nodes' | 'edges' | 'settings'> },
 ): (node: string, signal: AbortSignal) => RemoteFolder {
-  const call = options.nodeCalls.handle(receiveCall, (request) => receive(backupFolderOf(options), request))
+  const call = options.nodeCalls.handle(receiveCall, async (request) => {
+    // The sender prunes a copy that is being tested after its next backup.
+    if (request.do === 'remove' && isBeingTested(options.directory, copyPrefix + request.name)) return []
+    return await receive(backupFolderOf(options), request)
+  })
   const hash = options.nodeCalls.handle(hashCall, ({ name, start, bytes }) =>
     sha256Of(readParts([{ path: join(backupFolderOf(options), copyPrefix + name), start, bytes }])),
   )
