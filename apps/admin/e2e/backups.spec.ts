@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm } from 'node:fs/promises'
+import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Page } from '@playwright/test'
@@ -86,6 +86,37 @@ test('a backup key is created in the browser, and backups are encrypted with it'
   // It has the lowest priority: on a busy machine it takes its time.
   await expect(table.getByText('.hfbackup')).toBeVisible({ timeout: 120_000 })
   await expect(table.getByText('never')).toBeVisible()
+
+  await test.step('it is tested: with a mistyped key, the key file, and after damage', async () => {
+    const dialog = page.getByRole('dialog', { name: 'Test backup' })
+    const result = page.getByRole('status', { name: 'Backup test' })
+    const start = async (key: string) => {
+      await dialog.getByRole('textbox', { name: 'Backup key' }).fill(key)
+      await dialog.getByRole('button', { name: 'Start test' }).click()
+    }
+    await expect(result).toHaveText('No backup has passed a test yet.')
+    await table.getByRole('button', { name: 'Test', exact: true }).click()
+    await start(text.trim().slice(0, -1))
+    await expect(dialog).toContainText('The backup key is mistyped or incomplete.')
+    await expectAccessible(page)
+    await dialog
+      .locator('input[type=file]')
+      .setInputFiles({ name: 'holdfast-recovery.key', mimeType: 'text/plain', buffer: Buffer.from(file) })
+    await expect(dialog.getByRole('textbox', { name: 'Backup key' })).toHaveValue(/^#/)
+    await dialog.getByRole('button', { name: 'Start test' }).click()
+    await expect(result).toContainText('Last successful test:', { timeout: 120_000 })
+    await expect(table.getByText('never')).toHaveCount(0)
+
+    const folder = join(node.dataDir, 'backups')
+    const path = join(folder, (await readdir(folder)).find((name) => name.endsWith('.hfbackup')) ?? '')
+    const sound = await readFile(path)
+    await writeFile(path, Buffer.from(sound).fill(0, sound.length >> 1, (sound.length >> 1) + 16))
+    await table.getByRole('button', { name: 'Test', exact: true }).click()
+    await start(text)
+    await expect(result).toContainText('The backup is damaged', { timeout: 120_000 })
+    await expect(result).toContainText('Last successful test:')
+    await writeFile(path, sound)
+  })
 
   await test.step('it is downloaded, and then known to be elsewhere', async () => {
     await expect(page.getByText('No known backup copy outside this node')).toBeVisible()

@@ -122,6 +122,14 @@ export const systemActions: Record<string, ActionWords> = {
   },
   'backup.created': { title: t`Backup created`, meaning: t`The details show the file name and its SHA-256.` },
   'backup.failed': { title: t`Backup failed`, meaning: t`The details show the reason.` },
+  'backup.test-started': {
+    title: t`Backup test started`,
+    meaning: t`A user gave the backup key to a node for a trial restore. The node does not keep the key.`,
+  },
+  'backup.test-failed': {
+    title: t`Backup test failed`,
+    meaning: t`The details show the file and the reason.`,
+  },
   'backup.proven': {
     title: t`Backup restore tested`,
     meaning: t`The backup was decrypted with the backup key and fully verified. It can be restored.`,

@@ -18,6 +18,7 @@ import { paths } from '../../../lib/paths.ts'
 import { translateText } from '../../../lib/text/translate-text.ts'
 import { RenderedText } from '../../../live/use-node-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
+import { TestDialog } from './test-dialog.tsx'
 
 const columns: Column<BackupFile>[] = [
   {
@@ -57,19 +58,27 @@ const columns: Column<BackupFile>[] = [
   },
 ]
 
-const downloadColumn: Column<BackupFile> = {
-  key: 'download',
-  title: t`Download`,
+const buttonColumn = (
+  key: string,
+  title: string,
+  onClick: (row: BackupFile) => void,
+  isDisabled = false,
+): Column<BackupFile> => ({
+  key,
+  title,
   isTitleHidden: true,
   modifier: 'fitContent',
   cell: (row) =>
     row.problem === null && (
-      <Button variant="secondary" size="sm" onClick={() => downloadFrom(paths.backup(row.file), row.file)}>
-        <Trans>Download</Trans>
+      <Button variant="secondary" size="sm" isDisabled={isDisabled} onClick={() => onClick(row)}>
+        {title}
       </Button>
     ),
-}
-const columnsWithDownload = [...columns, downloadColumn]
+})
+
+const downloadColumn = buttonColumn('download', t`Download`, (row) =>
+  downloadFrom(paths.backup(row.file), row.file),
+)
 
 const technicalColumns: Column<BackupFile>[] = [
   { key: 'file', title: t`File`, cell: (row) => row.file, modifier: 'breakWord' },
@@ -87,6 +96,7 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
   )
   const may = useAllowed()
   const [asked, setAsked] = useState<BackupFile | null>(null)
+  const [tested, setTested] = useState<BackupFile | null>(null)
   const isRunning = running !== null
   const newest = status.last[0]?.sha256
   // biome-ignore lint/correctness/useExhaustiveDependencies: the list changes when one begins, ends or is made elsewhere
@@ -126,7 +136,13 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
       <StackItem>
         <DataTable
           label={t`Backups`}
-          columns={may('backups.download') ? columnsWithDownload : columns}
+          columns={[
+            ...columns,
+            ...(may('backups.test')
+              ? [buttonColumn('test', t`Test`, setTested, Boolean(status.testing))]
+              : []),
+            ...(may('backups.download') ? [downloadColumn] : []),
+          ]}
           rows={list.data?.files}
           rowKey={(row) => row.file}
           actions={(row) => [
@@ -146,15 +162,6 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
           empty={{ title: t`No backups yet`, body: t`This node’s backups are listed here.` }}
         />
       </StackItem>
-      <StackItem>
-        <p className="hf-subtle">
-          <Trans>
-            To test a restore, run{' '}
-            <code className="hf-nowrap">holdfast backup verify FILE --key-file KEY</code> with the backup key
-            on any machine with Holdfast. The node cannot run this test because it does not have the key.
-          </Trans>
-        </p>
-      </StackItem>
       {list.data !== undefined && list.data.files.length > 0 && (
         <StackItem>
           <ExpandableSection toggleText={t`Technical details`}>
@@ -169,6 +176,7 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
           </ExpandableSection>
         </StackItem>
       )}
+      {tested !== null && <TestDialog backup={tested} onClose={() => setTested(null)} />}
       {asked !== null && (
         <ConfirmDialog
           title={t`Delete this backup?`}

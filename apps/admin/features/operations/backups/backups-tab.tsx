@@ -14,6 +14,7 @@ import { OutsideNote } from './outside-note.tsx'
 import { RecoveryKeyCard } from './recovery-key-card.tsx'
 import { ScheduleForm } from './schedule-form.tsx'
 import { TargetCard } from './target-card.tsx'
+import { TestStatus } from './test-status.tsx'
 
 const progressMs = 500
 
@@ -88,6 +89,7 @@ export function BackupsTab() {
           </CardTitle>
           <CardBody>
             <OutsideNote status={view} />
+            <TestStatus status={view} />
             <BackupFiles status={view} mayCreate={hasKey && may('backups.create')} />
           </CardBody>
         </Card>

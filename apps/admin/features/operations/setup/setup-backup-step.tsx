@@ -1,6 +1,6 @@
 'use client'
 
-import { contentText, unsignedBackupText } from '@holdfast/api/contract/backups'
+import { contentText } from '@holdfast/api/contract/backups'
 import { type BackupFacts, restoreBegin } from '@holdfast/api/contract/restore'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -10,13 +10,14 @@ import { useRef, useState } from 'react'
 import { Facts } from '../../../components/details/facts.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { CheckboxField } from '../../../components/forms/choice-field.tsx'
-import { CustomField } from '../../../components/forms/custom-field.tsx'
 import { SchemaForm } from '../../../components/forms/schema-form.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { api } from '../../../lib/api.ts'
 import { formatBytes, formatDateTime, formatNumber } from '../../../lib/format.ts'
 import { translateText } from '../../../lib/text/translate-text.ts'
 import { uploadFile } from '../../../lib/upload.ts'
+import { BackupKeyField, keyTextSchema, UnsignedBackupField } from '../backups/backup-key-fields.tsx'
+import { pickBackupKey } from '../backups/pick-backup-key.ts'
 import type { StepProps } from './step-form.tsx'
 import { StickBackups } from './stick-backups.tsx'
 
@@ -102,11 +103,15 @@ interface RestoreItProps {
 /** What the backup is, and the key that opens it; the key is kept nowhere. */
 function RestoreIt({ code, backup, onBegun }: RestoreItProps) {
   const form = useSchemaForm({
-    schema: restoreBegin.omit({ code: true }).required(),
+    schema: restoreBegin.omit({ code: true }).required().extend({ key: keyTextSchema }),
     values: { key: '', allowUnsigned: false, drill: false },
     refusals: { 'wrong-key': 'key' },
     send: async (typed) => {
-      await api.restore.begin.mutate({ code, ...typed })
+      await api.restore.begin.mutate({
+        code,
+        ...typed,
+        key: await pickBackupKey(typed.key, backup.recipient),
+      })
       onBegun()
     },
   })
@@ -132,24 +137,7 @@ function RestoreIt({ code, backup, onBegun }: RestoreItProps) {
           submit={t`Restore`}
           isReady={key.trim() !== '' && (backup.signed || allowUnsigned)}
         >
-          <CustomField field={form.field('key')} label={t`Backup key`} isRequired>
-            {({ control, value, onChange }) => (
-              <FileUpload
-                id={control.id}
-                validated={control.validated}
-                type="text"
-                value={value}
-                filenamePlaceholder={t`Enter the key or choose a key file`}
-                browseButtonText={t`Choose…`}
-                allowEditingUploadedText
-                onTextChange={(_event, text) => onChange(text)}
-                onDataChange={(_event, text) => onChange(text)}
-                onClearClick={() => onChange('')}
-                aria-label={t`Backup key`}
-                spellCheck={false}
-              />
-            )}
-          </CustomField>
+          <BackupKeyField field={form.field('key')} />
           <CheckboxField
             field={form.field('drill')}
             label={t`This is a drill: the live node keeps running`}
@@ -170,15 +158,7 @@ function RestoreIt({ code, backup, onBegun }: RestoreItProps) {
               </Trans>
             </Alert>
           )}
-          {!backup.signed && (
-            <Alert variant="danger" isInline title={t`This backup is not signed`}>
-              <p className="hf-gap-below">{translateText(unsignedBackupText)}</p>
-              <CheckboxField
-                field={form.field('allowUnsigned')}
-                label={t`I know where this backup was stored, and I trust it`}
-              />
-            </Alert>
-          )}
+          {!backup.signed && <UnsignedBackupField field={form.field('allowUnsigned')} />}
         </SchemaForm>
       </StackItem>
     </>
