@@ -114,12 +114,12 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
     await expectAccessible(joining)
     await joining.getByLabel('Set-up code').fill(third.setupCode ?? '')
     await joining.getByRole('button', { name: 'Continue' }).click()
-    await joining.getByRole('button', { name: 'Join cluster' }).click()
+    await joining.getByRole('button', { name: 'Join facility' }).click()
     await expect(joining.getByText('Paste the complete join code from a cluster member.')).toBeVisible()
     await expectAccessible(joining)
     await joining.getByLabel('Join code').fill(code)
     await joining.getByLabel('Node name').fill('server-room-3')
-    await joining.getByRole('button', { name: 'Join cluster' }).click()
+    await joining.getByRole('button', { name: 'Join facility' }).click()
     await expect(joining).toHaveURL(/\/login$/, { timeout: growTimeoutMs })
 
     // The people of the facility are there.
@@ -133,6 +133,19 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
     // The page's content security policy lets it fail over to the other members.
     const health = `https://${clusterAddress}:${second.port}/readyz`
     expect(await joining.evaluate(async (url) => (await fetch(url)).status, health)).toBe(200)
+
+    // The clock and discovery procedures act on the node that answers, so another member's page must not offer them.
+    for (const [tab, heading] of [
+      ['time', 'Clock'],
+      ['discovery', 'Node discovery'],
+    ] as const) {
+      await joining.goto(`${third.url}/nodes?id=server-room-1&tab=${tab}`)
+      await expect(joining.getByRole('link', { name: 'Open server-room-1 in a new tab' })).toHaveAttribute(
+        'href',
+        new RegExp(`:${first.port}/nodes\\?id=server-room-1&tab=${tab}$`),
+      )
+      await expect(joining.getByRole('heading', { name: heading, exact: true })).toHaveCount(0)
+    }
     await joining.close()
     // A browser has one session for all ports of a machine: signing in there ended the one here.
     await signIn(context, first)

@@ -23,7 +23,7 @@ test('a directory is set up, linked, synced and removed', async ({ page, context
       await call('people.add', { name, displayName: `Local ${name}`, password: localPassword })
   })
   await signIn(context, node)
-  await page.goto(`${node.url}/directory`)
+  await page.goto(`${node.url}/settings?tab=directory`)
   const dialog = page.getByRole('dialog')
   const sync = page.getByRole('region', { name: 'Sync' })
   const field = (name: string) => page.getByRole('textbox', { name, exact: true })
@@ -156,7 +156,7 @@ test('a directory is set up, linked, synced and removed', async ({ page, context
 
   await test.step('an auditor reads the settings and has no actions', async () => {
     await signIn(context, node, auditor)
-    await page.goto(`${node.url}/directory`)
+    await page.goto(`${node.url}/settings?tab=directory`)
     await expect(sync).toContainText('3 suspensions')
     await expect(field('Bind DN')).toHaveValue(config.bindDn)
     await expect(field('Bind DN')).toBeDisabled()
@@ -168,7 +168,7 @@ test('a directory is set up, linked, synced and removed', async ({ page, context
 
   await test.step('an outage is reported, and the directory is removed', async () => {
     await signIn(context, node)
-    await page.goto(`${node.url}/directory`)
+    await page.goto(`${node.url}/settings?tab=directory`)
     await slapd.stop()
     await button(page, 'Sync now').click()
     await expect(sync).toContainText('The sync has been failing')

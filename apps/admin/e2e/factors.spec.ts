@@ -48,7 +48,7 @@ test('after an app was added, signing in asks for its code, and takes each once'
 }) => {
   const person = await addPerson(node, { role: 'operator' })
   await signIn(context, node, person)
-  await page.goto(`${node.url}/settings?tab=account`)
+  await page.goto(`${node.url}/account`)
   const secret = await addApp(page)
   await expect(page.getByRole('grid', { name: 'Second factors' })).toContainText('Phone')
 
@@ -110,7 +110,7 @@ test('a passkey signs in at every name of the facility, also as the only way, an
   await using node = await startNode()
   const at = (name: string, path: string) => `https://${name}:${node.port}${path}`
   const device = await keepPasskeys(page)
-  await page.goto(at(`${nodeName}.${site}`, '/login?next=/settings%3Ftab%3Daccount'))
+  await page.goto(at(`${nodeName}.${site}`, '/login?next=/account'))
   await enterPassword(page, owner)
 
   await page.getByRole('button', { name: 'Add a passkey' }).click()
@@ -155,7 +155,7 @@ test('a passkey signs in at every name of the facility, also as the only way, an
 test('regression: a passkey of home signs in at an edge node and through a relay @full', async ({ page }) => {
   await using home = await startNode()
   await keepPasskeys(page)
-  await page.goto(`https://${site}:${home.port}/login?next=/settings%3Ftab%3Daccount`)
+  await page.goto(`https://${site}:${home.port}/login?next=/account`)
   await enterPassword(page, await addPerson(home))
   await page.getByRole('button', { name: 'Add a passkey' }).click()
   await page.getByRole('button', { name: 'Create passkey' }).click()
@@ -178,7 +178,7 @@ test('a terminal signs in with a passkey that is shown in a browser', async ({ p
   const person = await addPerson(node, { role: 'operator' })
   await keepPasskeys(page)
   const at = (path: string) => `https://${nodeName}.${site}:${node.port}${path}`
-  await page.goto(at('/login?next=/settings%3Ftab%3Daccount'))
+  await page.goto(at('/login?next=/account'))
   await enterPassword(page, person)
   await page.getByRole('button', { name: 'Add a passkey' }).click()
   await page.getByRole('dialog').getByRole('button', { name: 'Create passkey' }).click()
@@ -226,10 +226,10 @@ test('what the rules ask of a role is offered, and after its time nothing else w
   const owners = await contexts.open()
   await signIn(owners, node)
   const settings = await owners.newPage()
-  await settings.goto(`${node.url}/settings`)
+  await settings.goto(`${node.url}/settings?tab=second-factor`)
   await settings.getByRole('combobox', { name: 'Operator' }).selectOption('Any second factor')
   await settings.getByRole('button', { name: 'Save', exact: true }).click()
-  await expect(settings.getByText('Facility policy saved')).toBeVisible()
+  await expect(settings.getByText('Settings saved')).toBeVisible()
   // The node begins people's time a moment after the rule is stored, and a page asks by itself only now and then.
   await expect(async () => {
     await page.reload()
@@ -283,7 +283,7 @@ test('the helpdesk resets a factor with the approval of a second person', async 
 }) => {
   const person = await addPerson(node, { displayName: 'Lost Phone' })
   await signIn(context, node, person)
-  await own.goto(`${node.url}/settings?tab=account`)
+  await own.goto(`${node.url}/account`)
   await addApp(own)
   for (const title of ['Request approval', 'Reset']) {
     const helper = await addPerson(node, { role: 'helpdesk' })

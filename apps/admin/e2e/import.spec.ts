@@ -21,7 +21,7 @@ test(
     builder.file('filler', Buffer.alloc(1_200_000))
     const path = await builder.writeZip(info.outputPath('plant.zip'), { compress: false })
     await signIn(context, node)
-    await page.goto(`${node.url}/import`)
+    await page.goto(`${node.url}/settings?tab=import`)
     const main = page.getByRole('main')
     const input = main.locator('input[type=file]')
     const status = main.getByRole('status', { name: 'Status' })

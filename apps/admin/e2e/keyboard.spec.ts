@@ -86,7 +86,7 @@ test('signing in, adding a person, approving a device and writing to somebody ne
   await press(page, shown.getByRole('button', { name: 'I have shared the password' }))
   await expect(shown).toBeHidden()
 
-  await goTo(page, 'Devices')
+  await goTo(page, 'User devices')
   await press(page, page.getByRole('button', { name: /devices? waiting for approval$/ }))
   await press(page, page.getByRole('button', { name: `Approve ${device}` }))
   await press(page, page.getByRole('dialog').getByRole('button', { name: 'Approve' }))

@@ -39,6 +39,8 @@ test('an owner turns on syslog from the token dialog, changes a setting and gene
   const etcd = page.getByRole('listitem').filter({ hasText: 'etcdPath' })
   await expect(page.getByRole('heading', { name: 'Logging' })).toBeVisible()
   await expect(etcd).toBeHidden()
+  await expect(page.getByRole('link', { name: 'Inputs' })).toBeVisible()
+  await expect(page.getByRole('button', { name: 'Edit Syslog port' })).toHaveCount(0)
   await page.getByLabel('Search settings').fill('etcdpath')
   await etcd.getByRole('button', { name: 'Locked' }).click()
   await expect(etcd).toContainText('The node runs this program.')

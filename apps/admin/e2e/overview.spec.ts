@@ -16,7 +16,7 @@ test('the status board shows a missing backup, a stopped node and an overdue ala
   await expect(tile('Last backup')).toContainText('No backup key yet')
   await expect(tile('Disk')).toContainText(/\d+ % of/)
   await expect(tile('Certificate')).toContainText('Valid')
-  await expect(tile('Devices')).toContainText('0 offline')
+  await expect(tile('User devices')).toContainText('0 offline')
   await expect(page.getByText(node.caFingerprint.slice(0, 23))).toBeVisible()
 
   await test.step('a stopped node is shown as unreachable until it is back', async () => {

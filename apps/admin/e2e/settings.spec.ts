@@ -1,19 +1,28 @@
 import { X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { freePorts } from '../../node/test/free-ports.ts'
+import { settingsTabs } from '../lib/paths.ts'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { owner, startNode } from './node.ts'
 
-test('every tab can be read in both themes @full', async ({ page, context, node }) => {
+test('every section can be read in both themes @full', async ({ page, context, node }) => {
   await signIn(context, node)
-  for (const [tab, heading] of [
-    ['facility', 'Sign-in'],
-    ['node', 'Network interfaces'],
-    ['certificates', 'Trust the CA'],
-    ['account', 'Active sessions'],
+  await page.goto(`${node.url}/settings`)
+  const links = page.getByRole('navigation', { name: 'Settings' }).getByRole('link')
+  await expect(links).toHaveCount(settingsTabs.length)
+  for (const link of await links.all()) {
+    await link.click()
+    await expect(
+      page.getByRole('heading', { name: (await link.textContent()) ?? '', exact: true }),
+    ).toBeVisible()
+    await expectAccessible(page)
+  }
+  for (const [path, heading] of [
+    ['/nodes?tab=discovery', 'Network interfaces'],
+    ['/account', 'Active sessions'],
   ]) {
-    await page.goto(`${node.url}/settings?tab=${tab}`)
+    await page.goto(node.url + path)
     await expect(page.getByRole('heading', { name: heading })).toBeVisible()
     await expectAccessible(page)
   }
@@ -25,7 +34,7 @@ test('the facility’s rules are checked, saved, and never overwrite a newer ver
 }) => {
   await using node = await startNode()
   await signIn(context, node)
-  await page.goto(`${node.url}/settings`)
+  await page.goto(`${node.url}/settings?tab=sign-in`)
   const lockOut = page.getByLabel('Lock after')
   await expect(page.getByRole('button', { name: 'Save' })).toBeDisabled()
   await lockOut.fill('1')
@@ -33,15 +42,25 @@ test('the facility’s rules are checked, saved, and never overwrite a newer ver
   await expect(page.getByText('Must be at least 3.')).toBeVisible()
   await expect(lockOut).toBeFocused()
   await lockOut.fill('7')
-  await page.getByLabel('for a number of days').check()
-  await page.getByLabel('Days to keep messages').fill('90')
-  await page.getByLabel('Name').fill('South Harbour')
-  await page.getByRole('button', { name: 'Save' }).click()
-  await expect(page.getByText('Facility policy saved')).toBeVisible()
+  const open = (name: string) => page.getByRole('link', { name, exact: true }).click()
+  const save = async () => {
+    await page.getByRole('button', { name: 'Save' }).click()
+    await expect(page.getByRole('button', { name: 'Discard changes' })).toBeHidden()
+  }
+  await save()
+  await expect(page.getByText('Settings saved')).toBeVisible()
+  await open('General')
+  await page.getByLabel('Facility name').fill('South Harbour')
+  await save()
   await expect(page.getByRole('banner')).toContainText('South Harbour')
+  await open('Retention')
+  await page.getByLabel('for a number of days').first().check()
+  await page.getByLabel('Days to keep messages').fill('90')
+  await save()
   await page.reload()
-  await expect(lockOut).toHaveValue('7')
   await expect(page.getByLabel('Days to keep messages')).toHaveValue('90')
+  await open('Sign-in')
+  await expect(lockOut).toHaveValue('7')
 
   await lockOut.fill('8')
   const version = await asOwner(node, async (call) => {
@@ -56,18 +75,17 @@ test('the facility’s rules are checked, saved, and never overwrite a newer ver
   })
   expect(version).not.toBeNull()
   await page.getByRole('button', { name: 'Save' }).click()
-  await expect(page.getByRole('main').getByRole('alert')).toContainText('Someone else changed the settings')
+  await expect(page.getByRole('main').getByRole('alert')).toContainText('check this section and save again')
   // Regression: the reason stood out of sight, and what had been typed was thrown away.
   const load = page.getByRole('button', { name: 'Load their changes' })
   await expect(load).toBeInViewport({ ratio: 1 })
   await load.click()
   await expect(page.getByLabel('Session lifetime')).toHaveValue('12')
   await expect(lockOut).toHaveValue('8')
-  await page.getByRole('button', { name: 'Save' }).click()
-  await expect(page.getByText('Facility policy saved')).toBeVisible()
+  await save()
 
   await test.step('discovery shows each interface with a reason and takes static peers', async () => {
-    await page.goto(`${node.url}/settings?tab=node`)
+    await page.goto(`${node.url}/nodes?tab=discovery`)
     const loopback = page
       .getByRole('grid', { name: 'Network interfaces' })
       .getByRole('row', { name: /^lo\b/ })
@@ -101,15 +119,17 @@ test('the CA certificate is the one whose fingerprint is shown', async ({ page, 
   await expect(page.getByText('sudo update-ca-certificates')).toBeVisible()
 })
 
-test('a member sees their account and the certificates, nothing else', async ({ page, context, node }) => {
+test('a member sees the certificates and no other section', async ({ page, context, node }) => {
   await signIn(context, node, await addPerson(node))
   await page.goto(`${node.url}/settings?tab=facility`)
-  await expect(page.getByRole('tab')).toHaveText(['Certificates', 'My account'])
+  await expect(page.getByRole('navigation', { name: 'Settings' }).getByRole('link')).toHaveText([
+    'Certificates',
+  ])
 })
 
 test('who may not change the rules can read them', async ({ page, context, node }) => {
   await signIn(context, node, await addPerson(node, { role: 'operator' }))
-  await page.goto(`${node.url}/settings`)
+  await page.goto(`${node.url}/settings?tab=sign-in`)
   await expect(page.getByText('Only an owner or security officer can change these settings')).toBeVisible()
   await expect(page.getByLabel('Lock after')).toBeDisabled()
   await expect(page.getByRole('button', { name: 'Save' })).toHaveCount(0)
@@ -125,7 +145,7 @@ test('one’s own sessions are listed and ended, and a new password ends the oth
   const elsewhere = await contexts.open()
   await signIn(elsewhere, node, person)
   await signIn(context, node, person)
-  await page.goto(`${node.url}/settings?tab=account`)
+  await page.goto(`${node.url}/account`)
   const rows = page.getByRole('grid', { name: 'Sessions' }).locator('tbody tr')
   await expect(rows).toHaveCount(2)
   await page.getByRole('button', { name: /^End the session of/ }).click()
@@ -154,7 +174,7 @@ test('an owner makes new recovery codes with their password, sees them once and 
 }) => {
   await using node = await startNode()
   await signIn(context, node)
-  await page.goto(`${node.url}/settings?tab=account`)
+  await page.goto(`${node.url}/account`)
   const card = page.locator('form', { has: page.getByRole('button', { name: 'Create new recovery codes' }) })
   const make = async (password: string) => {
     await card.getByRole('textbox', { name: 'Your password' }).fill(password)

@@ -36,27 +36,21 @@ test.describe('theme', () => {
 
 test.describe('navigation', () => {
   test('shows each role its own pages', async ({ page, context, node }) => {
-    const status = ['Overview', 'Alerts']
-    const daily = [...status, 'Messages', 'People & groups', 'Presence', 'Devices']
-    const providers = ['Directory', 'Single sign-on']
-    const messaging = ['Channels', 'Equipment', 'Files']
-    const system = ['Nodes']
+    const status = ['Overview', 'System health']
+    const daily = [
+      ...status,
+      'Messages',
+      'People & groups',
+      'Presence',
+      'User devices',
+      'Channels',
+      'Equipment',
+    ]
     const pages: Record<string, string[]> = {
-      owner: [
-        ...daily,
-        ...providers,
-        ...messaging,
-        'Import',
-        ...system,
-        'Backups',
-        'Updates',
-        'Security',
-        'Audit',
-        'Settings',
-      ],
-      operator: [...daily, ...messaging, ...system, 'Backups', 'Updates', 'Settings'],
-      auditor: [...status, ...providers, ...system, 'Updates', 'Security', 'Audit', 'Settings'],
-      installer: [...status, ...system, 'Updates', 'Settings'],
+      owner: [...daily, 'Nodes', 'Backups', 'Updates', 'Security', 'Audit', 'Settings'],
+      operator: [...daily, 'Nodes', 'Backups', 'Updates', 'Settings'],
+      auditor: [...status, 'Nodes', 'Updates', 'Security', 'Audit', 'Settings'],
+      installer: [...status, 'Nodes', 'Updates', 'Settings'],
     }
     for (const [role, titles] of Object.entries(pages)) {
       await page.goto('about:blank')
@@ -81,6 +75,19 @@ test.describe('navigation', () => {
     await expect(page).toHaveURL(/\/messages$/)
   })
 
+  test('an address of an earlier release leads to the same content', async ({ page, context, node }) => {
+    await signIn(context, node)
+    for (const [old, current, heading] of [
+      ['/directory?from=mail#top', '/settings?tab=directory&from=mail#top', 'Directory'],
+      ['/stored-files', '/channels?tab=files', 'Channels'],
+      ['/settings?tab=clock', '/nodes?tab=time', 'Clock'],
+    ] as const) {
+      await page.goto(node.url + old)
+      await expect(page.getByRole('heading', { name: heading, exact: true })).toBeVisible()
+      await expect(page).toHaveURL(node.url + current)
+    }
+  })
+
   test('an address without a page says so', async ({ page, node }) => {
     const answer = await page.goto(`${node.url}/no/such/page`)
     expect(answer?.status()).toBe(404)
@@ -90,7 +97,7 @@ test.describe('navigation', () => {
     await expectAccessible(page)
   })
 
-  test('a settings tab opens without loading a page from the node', { tag: '@cold' }, async ({
+  test('a section of Settings opens without loading a page from the node', { tag: '@cold' }, async ({
     page,
     context,
     node,
@@ -98,8 +105,8 @@ test.describe('navigation', () => {
     await signIn(context, node)
     await page.goto(`${node.url}/settings`)
     await page.route(`${node.url}/settings**`, (route) => route.abort())
-    await page.getByRole('tab', { name: 'Certificates' }).click()
-    await expect(page.getByRole('tab', { name: 'Certificates', selected: true })).toBeVisible()
+    await page.getByRole('link', { name: 'Certificates' }).click()
+    await expect(page.getByRole('heading', { name: 'Certificates', exact: true })).toBeVisible()
   })
 
   test('a page that lost its program to an update offers to reload @full', { tag: '@cold' }, async ({
@@ -135,9 +142,7 @@ test.describe('keyboard', () => {
     await expect(advice).toBeFocused()
     await page.keyboard.press('Tab')
     await page.keyboard.press('Tab')
-    await expect(page.getByRole('link', { name: 'Help', exact: true })).toBeFocused()
-    await page.keyboard.press('Tab')
-    await expect(page.getByRole('tab', { name: 'Facility policy' })).toBeFocused()
+    await expect(page.getByRole('link', { name: 'General' })).toBeFocused()
   })
 
   test('a dialog starts in its first field, and one that asks on the way back', async ({
@@ -158,7 +163,7 @@ test.describe('keyboard', () => {
     await expect(page.getByRole('dialog').getByRole('button', { name: 'Cancel' })).toBeFocused()
   })
 
-  test('a page is reached and its tabs are changed without a mouse @full', async ({
+  test('a page is reached and its sections are changed without a mouse @full', async ({
     page,
     context,
     node,
@@ -181,10 +186,10 @@ test.describe('keyboard', () => {
     ).toBeGreaterThan(0)
     await page.keyboard.press('Enter')
     await expect(page).toHaveURL(/\/settings/)
-    await page.getByRole('tab', { name: 'Facility policy' }).focus()
+    await page.getByRole('link', { name: 'General' }).focus()
     await page.keyboard.press('Tab')
     await page.keyboard.press('Enter')
-    await expect(page).toHaveURL(/tab=node/)
+    await expect(page).toHaveURL(/tab=retention/)
   })
 })
 
@@ -197,9 +202,10 @@ test('nothing is cut off at 360 pixels', async ({ page, context, node }) => {
   for (const path of [
     '/',
     '/settings',
-    '/settings?tab=node',
+    '/settings?tab=sign-in',
+    '/nodes?tab=discovery',
     '/settings?tab=certificates',
-    '/settings?tab=account',
+    '/account',
   ]) {
     await page.goto(node.url + path)
     await expect(page.getByRole('heading', { level: 1 })).toBeVisible()

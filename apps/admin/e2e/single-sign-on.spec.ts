@@ -40,7 +40,7 @@ async function signInAtProvider(page: Page, user: string): Promise<void> {
 test('an owner tests and saves a provider, and the secret is not shown again', async ({ page, context }) => {
   await signIn(context, node)
   await asOwner(node, (call) => call('groups.create', { name: 'bridge' }))
-  await page.goto(`${node.url}/single-sign-on`)
+  await page.goto(`${node.url}/settings?tab=single-sign-on`)
   await expect(page.getByRole('list', { name: 'Redirect URIs' })).toContainText(`${node.url}/sso`)
   await field(page, 'Issuer URL').fill(provider.issuer.replace('https', 'http'))
   await field(page, 'Client ID').fill(provider.clientId)
@@ -176,7 +176,7 @@ test('a local user links the account, and approves a terminal', async ({ page, c
 
 test('removing the provider clears the form and the sign-in button', async ({ page, context }) => {
   await signIn(context, node)
-  await page.goto(`${node.url}/single-sign-on`)
+  await page.goto(`${node.url}/settings?tab=single-sign-on`)
   await button(page, 'Remove provider…').click()
   await button(page, 'Remove provider').click()
   await expect(field(page, 'Issuer URL')).toHaveValue('')

@@ -25,7 +25,7 @@ test('an operator sees what takes the room, and no names of what others send eac
   await expect(ben.page.getByRole('dialog')).toContainText('pressure low')
 
   await signIn(context, node, await addPerson(node, { role: 'operator' }))
-  await page.goto(`${node.url}/stored-files`)
+  await page.goto(`${node.url}/channels?tab=files`)
   await page.getByRole('textbox', { name: 'Search files' }).fill(channel.name)
   await expect(page.getByText('1 file', { exact: true })).toBeVisible()
   await page
@@ -39,19 +39,21 @@ test('an operator sees what takes the room, and no names of what others send eac
   await expectAccessible(page)
   await detail.getByRole('button', { name: 'Close details' }).click()
 
+  const views = page.getByRole('group', { name: 'File views' })
   for (const [tab, shown] of [
     ['Channels', channel.name],
     ['People', 'Ana Keller'],
     ['Nodes', 'Uploads in progress'],
   ] as const) {
-    await page.getByRole('tab', { name: tab }).click()
-    await expect(page.getByRole('tabpanel', { name: tab })).toContainText(shown)
+    await views.getByRole('button', { name: tab }).click()
+    await expect(page.getByRole('main')).toContainText(shown)
     await expectAccessible(page)
   }
   await resize(page, { width: 360, height: 800 })
   for (const tab of ['Nodes', 'People', 'Files']) {
-    await page.getByRole('tab', { name: tab }).click()
-    await expect(page.getByRole('tabpanel', { name: tab })).toBeVisible()
+    await views.getByRole('button', { name: tab }).click()
+    await expect(views.getByRole('button', { name: tab, pressed: true })).toBeVisible()
+    await expect(page.locator('td').first()).toBeVisible()
     const wider = await page.evaluate(() => document.documentElement.scrollWidth > window.innerWidth)
     expect(wider, `${tab} is wider than the screen`).toBe(false)
     // Here a cell gives each of its parts a line of its own, and cuts some.
@@ -79,7 +81,7 @@ test('a file that may hold malware is held back until somebody releases it', asy
   await expectAccessible(ana.page)
 
   await signIn(context, node)
-  await page.goto(`${node.url}/stored-files`)
+  await page.goto(`${node.url}/channels?tab=files`)
   await expect(page.getByRole('heading', { name: '1 quarantined file' })).toBeVisible()
   await expectAccessible(page)
   await page

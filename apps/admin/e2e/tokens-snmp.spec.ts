@@ -12,7 +12,7 @@ test('an owner sets and removes the SNMPv3 user of a device', async ({ page, con
     })
   })
   await signIn(context, node)
-  await page.goto(`${node.url}/settings?tab=tokens`)
+  await page.goto(`${node.url}/equipment`)
   const row = page.getByRole('grid', { name: 'Programs' }).getByRole('row', { name: /ups-2/ })
   const dialog = page.getByRole('dialog', { name: 'SNMPv3 user for ups-2' })
   const open = async () => {

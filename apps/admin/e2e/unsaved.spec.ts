@@ -11,6 +11,7 @@ test('the bell keeps unsaved settings, and leaving them asks first', async ({ pa
   await signIn(context, node)
   await page.goto(`${node.url}/presence`)
   await page.getByRole('link', { name: 'Settings' }).click()
+  await page.getByRole('link', { name: 'Sign-in', exact: true }).click()
   const length = page.getByLabel('Minimum password length')
   await length.fill('15')
   const bell = page.getByRole('button', { name: /^Inbox/ })
@@ -23,18 +24,18 @@ test('the bell keeps unsaved settings, and leaving them asks first', async ({ pa
 
   const question = page.getByRole('dialog', { name: 'Discard unsaved changes?' })
   for (const leave of [
-    () => page.getByRole('tab', { name: 'Clock' }).click(),
+    () => page.getByRole('link', { name: 'Retention' }).click(),
     () => page.getByRole('link', { name: 'People' }).click(),
     () => page.evaluate(() => history.back()),
   ]) {
     await leave()
     await question.getByRole('button', { name: 'Cancel' }).click()
     await expect(length).toHaveValue('15')
-    await expect(page).toHaveURL(/settings/)
+    await expect(page).toHaveURL(/settings\?tab=sign-in/)
   }
   await page.evaluate(() => history.back())
   await question.getByRole('button', { name: 'Discard and leave' }).click()
-  await expect(page.getByRole('heading', { name: 'Presence', level: 1 })).toBeVisible()
+  await expect(page.getByRole('heading', { name: 'General' })).toBeVisible()
   await page.goForward()
   await length.fill('15')
   await page.getByRole('link', { name: 'People' }).click()

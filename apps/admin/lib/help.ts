@@ -20,14 +20,14 @@ export const pageHelp: Readonly<Record<string, string>> = {
 }
 
 export const settingsHelp: Readonly<Record<SettingsTab, string>> = {
-  facility: 'operating/security',
-  retention: 'concepts/channels',
-  files: 'concepts/channels',
-  clients: 'operating/security',
+  facility: 'concepts/channels#who-manages-channels',
+  retention: 'concepts/channels#retention',
+  files: 'concepts/channels#file-storage',
+  clients: 'operating/security#messages-in-browsers',
   import: 'operating/import',
   'sign-in': 'operating/sign-in',
   'second-factor': 'operating/sign-in#second-factor',
-  devices: 'operating/people-and-devices',
+  devices: 'operating/people-and-devices#devices',
   directory: 'operating/directory',
   'single-sign-on': 'operating/single-sign-on',
   programs: 'operating/integrations',

@@ -1,10 +1,13 @@
-import { globSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { alertHelp, alertTable, jobTable, pageHelp, securityHelp, settingsHelp } from '../lib/help.ts'
+import { alertTable } from '../lib/help.ts'
 import { anchorOf } from './anchor.ts'
 import { pages, repositoryRoot, targetOf } from './pages.ts'
 
 const manual = pages()
+/** A string literal that names a page of the manual, with an optional anchor. */
+const manualSection = /['"`]((?:using|guides|concepts|operating|reference)\/[^'"`\s]+)['"`]/g
 
 test('the manual has every page for users and operators', () => {
   const sources = globSync('docs/{using,concepts,operating,reference}/*.md', { cwd: repositoryRoot })
@@ -20,12 +23,14 @@ test('links stay within the manual, and a link to source code becomes text', () 
   expect(manual.get('index.md')).toMatch(/, example client in Python/)
 })
 
-test('every help link of the console leads to a page and heading that exist', () => {
-  const targets = [
-    alertTable,
-    jobTable,
-    ...[pageHelp, settingsHelp, securityHelp, alertHelp].flatMap((table) => Object.values(table)),
-  ]
+test('every help link of the UI leads to a page and heading that exist', () => {
+  const targets = globSync('apps/admin/{app,components,features,lib,live,session,shell}/**/*.{ts,tsx}', {
+    cwd: repositoryRoot,
+  })
+    .filter((file) => !file.endsWith('.test.ts'))
+    .flatMap((file) => [...readFileSync(join(repositoryRoot, file), 'utf8').matchAll(manualSection)])
+    .map(([, target = '']) => target)
+  expect(targets).toEqual(expect.arrayContaining([alertTable, 'operating/update-containers']))
   const broken = targets.filter((target) => {
     const [page, anchor] = target.split('#')
     const headings = [...(manual.get(`${page}.md`) ?? '').matchAll(/^#+ (.+)$/gm)].map(([, title = '']) =>

@@ -1,4 +1,7 @@
+import { globSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { settingsTabs } from '../paths.ts'
 import { currentAddressOf, movedAddresses } from './moved-addresses.ts'
 
 function follow(address: string): string | null {
@@ -51,3 +54,26 @@ test.each([
   '/settings?tab=certificates',
   '/settings?tab=grants',
 ])('%s has not moved', (address) => expect(follow(address)).toBeNull())
+
+/** Every page and every tab of Settings that 0.1.0 to 0.4.0 had. */
+const released = [
+  ...`/ /account /alerts /audit /backup /channels /cluster /confirm-network /devices /directory /equipment /import /login /messages
+    /nodes /people /presence /security /settings /setup /single-sign-on /sso /stored-files /terminal /topology /trust /updates`.split(
+    /\s+/,
+  ),
+  ...'account backups certificates clock facility grants node tokens updates'
+    .split(' ')
+    .map((tab) => `/settings?tab=${tab}`),
+]
+
+test('every address of a release leads to a page and a section that exist', () => {
+  const pages = globSync('**/page.tsx', { cwd: join(import.meta.dirname, '../../app') }).map(
+    (file) => `/${file.replace(/\([^)]*\)\/|\/?page\.tsx$/g, '')}`,
+  )
+  const existing = [...pages, ...settingsTabs.map((tab) => `/settings?tab=${tab}`)]
+  const lost = released.filter((address) => {
+    const current = follow(address) ?? address
+    return !existing.includes(current.startsWith('/settings') ? current : current.replace(/\?.*/, ''))
+  })
+  expect(lost).toEqual([])
+})

@@ -28,7 +28,7 @@ export const alertCodes = [
   {
     codes: ['alert-overflow'],
     cause: 'A node or a delivery rule has [too many open alerts](#alert-limits).',
-    action: "Read the omitted alerts on the node's own **Overview**, or for a rule under **Alerts**.",
+    action: "Read the omitted alerts on the node's own **Overview**, or for a rule under **System health**.",
   },
   {
     codes: ['audit-ahead'],

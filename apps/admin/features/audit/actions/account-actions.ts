@@ -256,7 +256,7 @@ export const accountActions: Record<string, ActionWords> = {
   },
   'file.held': {
     title: t`File quarantined`,
-    meaning: t`The malware scanner flagged the file or could not scan it. Release or delete it under Files.`,
+    meaning: t`The malware scanner flagged the file or could not scan it. Release or delete it under Channels > Files.`,
   },
   'file.released': {
     title: t`File released`,

@@ -2,6 +2,7 @@
 
 import { t } from '@lingui/core/macro'
 import { Alert, PageSection, Tab, TabContent, Tabs, TabTitleText } from '@patternfly/react-core'
+import { useEffect, useRef } from 'react'
 import { confirmLeave } from '../../../components/dialogs/unsaved-changes.ts'
 import { Link } from '../../../components/link.tsx'
 import { PageHeader } from '../../../components/page/page-header.tsx'
@@ -22,9 +23,16 @@ export function NodePage({ name }: { name: string }) {
   const wanted = usePageQuery().get('tab')
   const node = nodes?.find((each) => each.name === name)
   const tabs = nodeTabs.filter(
-    ({ action, isEdgeOnly }) => may(action) && (!isEdgeOnly || node?.kind === 'edge'),
+    ({ action, kinds }) =>
+      may(action) && (kinds === undefined || (node !== undefined && kinds.includes(node.kind))),
   )
   const active = tabs.find(({ key }) => key === wanted) ?? tabs[0]
+  const activeTitle = useRef<HTMLElement>(null)
+  const activeKey = active?.key
+  // A narrow window has no room for all tabs.
+  useEffect(() => {
+    if (activeKey !== undefined) activeTitle.current?.scrollIntoView({ block: 'nearest', inline: 'center' })
+  }, [activeKey])
   const obstacle =
     nodes !== undefined && node === undefined
       ? t`There is no node named ${name}.`
@@ -61,7 +69,11 @@ export function NodePage({ name }: { name: string }) {
                 <Tab
                   key={key}
                   eventKey={key}
-                  title={<TabTitleText>{title}</TabTitleText>}
+                  title={
+                    <TabTitleText>
+                      <span ref={key === active.key ? activeTitle : null}>{title}</span>
+                    </TabTitleText>
+                  }
                   tabContentId={contentId}
                 />
               ))}

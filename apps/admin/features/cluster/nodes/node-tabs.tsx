@@ -8,6 +8,7 @@ import { TimeTab } from '../../operations/machine/time-tab.tsx'
 import { LogsTab } from '../../operations/node-logs/logs-tab.tsx'
 import { SettingsTab } from '../../operations/node-settings/settings-tab.tsx'
 import { StatusTab } from '../../operations/node-status/status-tab.tsx'
+import type { NodeRow } from '../node/node-rows.ts'
 import { InputsTab } from './inputs-tab.tsx'
 import { OfflineSignInTab } from './offline-sign-in-tab.tsx'
 
@@ -17,7 +18,8 @@ export interface NodeTab {
   title: string
   /** The tab is shown to roles that may do this. */
   action: Action
-  isEdgeOnly?: true
+  /** The kinds of node that have the tab; by default all. */
+  kinds?: NodeRow['kind'][]
   /** Section of the manual. */
   help: string
   Content: ComponentType<{ node: string }>
@@ -50,7 +52,7 @@ export const nodeTabs: NodeTab[] = [
     key: 'offline-sign-in',
     title: t`Offline sign-in`,
     action: 'offlineSignIn.sites',
-    isEdgeOnly: true,
+    kinds: ['edge'],
     help: 'operating/edge-outages#offline-sign-in',
     Content: OfflineSignInTab,
   },
@@ -65,6 +67,7 @@ export const nodeTabs: NodeTab[] = [
     key: 'discovery',
     title: t`Discovery`,
     action: 'settings.node',
+    kinds: ['single', 'member'],
     help: 'operating/discovery',
     Content: DiscoveryTab,
   },

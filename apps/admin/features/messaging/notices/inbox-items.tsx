@@ -16,7 +16,7 @@ import { RelativeTime } from '../../../components/relative-time.tsx'
 import { RenderedText } from '../../../live/use-node-text.ts'
 import { approvalLink, manualSectionOf, remedyOf } from '../../operations/alerts/remedy.ts'
 
-/** The Alerts page lists the rest. */
+/** System health lists the rest. */
 const shownAlerts = 10
 
 const variants = { alert: 'danger', warning: 'warning', info: 'info' } as const

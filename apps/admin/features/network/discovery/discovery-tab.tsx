@@ -7,13 +7,26 @@ import { useQuery } from '@tanstack/react-query'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { useAllowed } from '../../../session/use-session.ts'
+import { DirectOnly } from '../../cluster/node/direct-only.tsx'
 import { DiscoveryForm } from './discovery-form.tsx'
 import { DnsCard } from './dns-card.tsx'
 import { InterfacesTable } from './interfaces-table.tsx'
 import { PeersTable } from './peers-table.tsx'
 
-/** How this node makes itself known on the LAN, and which nodes it has found. */
-export function DiscoveryTab() {
+/** How a node makes itself known on the LAN, and which nodes it has found. */
+export function DiscoveryTab({ node }: { node: string }) {
+  return (
+    <DirectOnly
+      node={node}
+      tab="discovery"
+      title={t`To see or change its discovery settings, connect to ${node} directly.`}
+    >
+      <Discovery />
+    </DirectOnly>
+  )
+}
+
+function Discovery() {
   const may = useAllowed()
   const node = useQuery(trpc.settings.node.queryOptions())
   const mayChange = may('settings.updateNode')

@@ -59,7 +59,8 @@ export function ClockCard() {
             ...(isOdd ? [{ term: t`Majority of nodes`, value: formatDateTime(view.clocks) }] : []),
             { term: t`This computer`, value: formatDateTime(here) },
             { term: t`Time for new messages`, value: formatDateTime(view.facility) },
-            { term: t`Time server`, value: servers[view.timeServer] },
+            // Other roles have the card "Time synchronisation".
+            { term: t`Time server`, value: !may('machine.timeServers') && servers[view.timeServer] },
           ]}
         />
         {change.error && <FailureAlert error={change.error} />}

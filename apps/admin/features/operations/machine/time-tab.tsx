@@ -18,6 +18,7 @@ import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
 import { formatDateTime } from '../../../lib/format.ts'
 import { useAllowed } from '../../../session/use-session.ts'
+import { DirectOnly } from '../../cluster/node/direct-only.tsx'
 import { ClockCard } from './clock-card.tsx'
 import { listText } from './list-text.ts'
 import { PlatformNotice } from './platform-notice.tsx'
@@ -38,7 +39,9 @@ export function TimeTab({ node }: { node: string }) {
   const may = useAllowed()
   return (
     <Stack hasGutter>
-      <ClockCard />
+      <DirectOnly node={node} tab="time" title={t`To set or confirm its clock, connect to ${node} directly.`}>
+        <ClockCard />
+      </DirectOnly>
       {may('machine.timeServers') && <TimeServersCard node={node} />}
     </Stack>
   )
@@ -63,7 +66,7 @@ function TimeServersCard({ node }: { node: string }) {
           <Facts
             label={t`Time synchronisation`}
             facts={[
-              { term: t`Clock`, value: formatDateTime(view.clock) },
+              { term: t`System time`, value: formatDateTime(view.clock) },
               { term: t`Status`, value: statusOf(view) },
               { term: t`Current server`, value: view.current },
             ]}

@@ -8,8 +8,10 @@ import { Alert, ExpandableSection, SearchInput, Skeleton, Stack, Switch, Title }
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { Link } from '../../../components/link.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
+import { paths } from '../../../lib/paths.ts'
 import { RenderedText } from '../../../live/use-node-text.ts'
 import { useUser } from '../../../session/use-permissions.ts'
 import { useAllowed } from '../../../session/use-session.ts'
@@ -46,19 +48,28 @@ export function SettingsTab({ node }: { node: string }) {
       <Title headingLevel="h2" size="md">
         {group.title}
       </Title>
-      <ul>
-        {group.settings.map((setting) => (
-          <SettingRow
-            key={setting.key}
-            setting={setting}
-            onChange={
-              mayChange(setting.key) && fileError === null
-                ? (kind) => setDialog({ kind, setting })
-                : undefined
-            }
-          />
-        ))}
-      </ul>
+      {group.key === 'inputs' ? (
+        <p>
+          <Trans>
+            The ports for syslog, SNMP traps, mail and MQTT are on the{' '}
+            <Link href={paths.nodes(node, 'inputs')}>Inputs</Link> tab.
+          </Trans>
+        </p>
+      ) : (
+        <ul>
+          {group.settings.map((setting) => (
+            <SettingRow
+              key={setting.key}
+              setting={setting}
+              onChange={
+                mayChange(setting.key) && fileError === null
+                  ? (kind) => setDialog({ kind, setting })
+                  : undefined
+              }
+            />
+          ))}
+        </ul>
+      )}
     </section>
   )
   const ChangeDialog = dialog?.kind === 'reset' ? ResetDialog : SettingDialog

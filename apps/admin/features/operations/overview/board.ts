@@ -181,7 +181,7 @@ export function boardTiles({ status, alarms, nodes, backups, now }: BoardFacts):
     ),
     tile(
       'devices',
-      t`Devices`,
+      t`User devices`,
       `${paths.devices()}?filter=offline`,
       'devices.list',
       devicesReading(status.devices),

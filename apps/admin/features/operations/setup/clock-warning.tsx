@@ -18,7 +18,7 @@ export function ClockWarning() {
     >
       <Trans>
         Correct the wrong clock before you continue. You can set the node’s clock on its console under “Date
-        and time”, or later in Settings.
+        and time”, or later on its Time tab under Nodes.
       </Trans>
     </Alert>
   )

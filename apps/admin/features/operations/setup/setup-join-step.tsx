@@ -32,7 +32,7 @@ export function SetupJoinStep({ draft, onDraft }: StepProps) {
   return (
     <StepForm
       form={form}
-      submit={t`Join cluster`}
+      submit={t`Join facility`}
       typed={{ nodeName, address }}
       onDraft={onDraft}
       onBack={() => onDraft({ step: 'code' })}

@@ -6,6 +6,7 @@ import { Trans } from '@lingui/react/macro'
 import { Alert, Card, CardBody, CardTitle, Skeleton, Stack, StackItem } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { HelpLink } from '../../../components/page/help-link.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { trpc } from '../../../lib/api.ts'
@@ -38,19 +39,22 @@ const columns: Column<UpdateEventView>[] = [
 
 const noBundles = {
   title: t`This installation does not support update bundles.`,
-  body: t`For the update steps of each installation type, see docs/operating/update.md.`,
+  body: t`The manual has the update steps for each installation type.`,
+  help: 'operating/update',
 }
 /** Who updates what cannot install bundles by itself. */
-const byOthers: Record<UpdateStatusView['kind'], { title: string; body: string }> = {
+const byOthers: Record<UpdateStatusView['kind'], { title: string; body: string; help: string }> = {
   appliance: noBundles,
   package: noBundles,
   container: {
     title: t`A container cannot update itself.`,
-    body: t`Start the new image or, on Kubernetes, install the new chart. See “In containers” in docs/operating/update.md.`,
+    body: t`Start the new image or, on Kubernetes, install the new chart.`,
+    help: 'operating/update-containers',
   },
   program: {
     title: t`This node was built from source.`,
-    body: t`Stop the node, build or install the new version, then start it. See “Updating” in docs/operating/install-checkout.md.`,
+    body: t`Stop the node, build or install the new version, then start it.`,
+    help: 'operating/install-checkout#updating',
   },
 }
 
@@ -84,7 +88,7 @@ export function UpdatesTab() {
               <UpdateRollout rollout={rollout} mayStop={may('updates.stopRollout')} />
             ) : !canInstall ? (
               <Alert variant="info" isInline title={byOthers[kind].title}>
-                {byOthers[kind].body}
+                {byOthers[kind].body} <HelpLink section={byOthers[kind].help}>{t`Update steps`}</HelpLink>
               </Alert>
             ) : may('updates.install') ? (
               <UpdateInstaller isRequested={requested} nodes={nodes} />

@@ -200,6 +200,6 @@ function checkInterfaces(): Finding {
   return warning(
     check,
     `No interface is treated as part of the LAN.${why || ' The machine has no network interfaces.'}`,
-    'Connect the machine to the network, or select the interfaces in Settings. Clients can also enter the address manually.',
+    'Connect the machine to the network, or select the interfaces on the node’s Discovery tab. Clients can also enter the address manually.',
   )
 }

@@ -26,12 +26,12 @@ export function clockAlert({ facility, clocks, own, certain, keepsSome }: ClockF
   if (Math.abs(own - clocks) > sameTimeMs)
     return {
       level: 'alert',
-      message: msg`This machine's clock shows ${utcValue(own)}, but most nodes show ${utcValue(clocks)}. Set the clock under Settings > Clock or on the machine.`,
+      message: msg`This machine's clock shows ${utcValue(own)}, but most nodes show ${utcValue(clocks)}. Set the clock on the node's Time tab or on the machine.`,
     }
   if (Math.abs(clocks - facility) > sameTimeMs)
     return {
       level: 'alert',
-      message: msg`The clock shows ${utcValue(clocks)}, but the latest messages are dated ${utcValue(facility)}. Set the clock if it is wrong, or confirm it under Settings > Clock or with: holdfast time confirm`,
+      message: msg`The clock shows ${utcValue(clocks)}, but the latest messages are dated ${utcValue(facility)}. Set the clock if it is wrong, or confirm it on the node's Time tab or with: holdfast time confirm`,
     }
   const behindMs = facility - certain
   const days = Math.round(behindMs / dayMs)
@@ -39,12 +39,12 @@ export function clockAlert({ facility, clocks, own, certain, keepsSome }: ClockF
   if (behindMs > doubtedOffMs)
     return {
       level: 'warning',
-      message: msg`The clock shows ${utcValue(clocks)}, ${behind} after this machine was switched off. New messages get this date. Set the clock if it is wrong, or confirm it under Settings > Clock or with: holdfast time confirm`,
+      message: msg`The clock shows ${utcValue(clocks)}, ${behind} after this machine was switched off. New messages get this date. Set the clock if it is wrong, or confirm it on the node's Time tab or with: holdfast time confirm`,
     }
   if (keepsSome && behindMs > dayMs)
     return {
       level: 'info',
-      message: msg`Old messages are kept ${behind} longer because the time has not been confirmed since this machine was switched off. Confirm it under Settings > Clock or with: holdfast time confirm`,
+      message: msg`Old messages are kept ${behind} longer because the time has not been confirmed since this machine was switched off. Confirm it on the node's Time tab or with: holdfast time confirm`,
     }
   return null
 }

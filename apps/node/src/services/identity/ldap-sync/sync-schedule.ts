@@ -47,7 +47,7 @@ export function updateAlerts(
     alerts.raise(
       'alert',
       ldapSyncAlerts.held,
-      msg`The directory sync is held because it would ${holdReason(hold)}. An owner must review it on the Directory page, or with: holdfast directory sync --dry-run`,
+      msg`The directory sync is held because it would ${holdReason(hold)}. An owner must review it under Settings > Directory, or with: holdfast directory sync --dry-run`,
     )
   if (failure === null || failure.count < ldapSyncLimits.alertAfterFailures)
     alerts.clear(ldapSyncAlerts.failing)

@@ -66,7 +66,7 @@ function paragraphs(event: AlertEvent): NodeText[] {
   return [paragraph(event), ...shown, ...(others.size > maxListed ? [moreText] : [])]
 }
 
-const moreText = msg`The Alerts page lists further alerts.`
+const moreText = msg`The System health page lists further alerts.`
 
 /** One notification for all events, so that a burst of alerts is one mail. */
 function notificationText(events: readonly AlertEvent[]): Omit<Notification, 'id'> {

@@ -283,7 +283,7 @@ export class RuleNotifier {
     const [worst] = omitted.toSorted((a, b) => severity(b.level) - severity(a.level))
     if (worst === undefined) this.#o.alerts.clear(overflowCode(id))
     else {
-      const message = msg`The delivery rule "${name}" has too many open alerts, and has not sent ${omitted.length} of them, including ${worst.code} on ${worst.node}. Read them on the Alerts page.`
+      const message = msg`The delivery rule "${name}" has too many open alerts, and has not sent ${omitted.length} of them, including ${worst.code} on ${worst.node}. Read them on the System health page.`
       this.#o.alerts.raise(worst.level, overflowCode(id), message)
     }
   }

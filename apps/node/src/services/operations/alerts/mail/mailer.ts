@@ -104,7 +104,7 @@ export class Mailer {
       id,
       to: [...new Set(to)],
       subject: `[${facility}] ${subject}`,
-      text: `${inEnglish(text)}\n\nThe Alerts page of ${facility} lists open alerts and their remedies.\n`,
+      text: `${inEnglish(text)}\n\nThe System health page of ${facility} lists open alerts and their remedies.\n`,
     }
   }
 
