@@ -36,15 +36,15 @@ test('the facility’s rules are checked, saved, and never overwrite a newer ver
   await signIn(context, node)
   await page.goto(`${node.url}/settings?tab=sign-in`)
   const lockOut = page.getByLabel('Lock after')
-  await expect(page.getByRole('button', { name: 'Save' })).toBeDisabled()
+  await expect(page.getByRole('button', { name: 'Save', exact: true })).toBeDisabled()
   await lockOut.fill('1')
-  await page.getByRole('button', { name: 'Save' }).click()
+  await page.getByRole('button', { name: 'Save', exact: true }).click()
   await expect(page.getByText('Must be at least 3.')).toBeVisible()
   await expect(lockOut).toBeFocused()
   await lockOut.fill('7')
   const open = (name: string) => page.getByRole('link', { name, exact: true }).click()
   const save = async () => {
-    await page.getByRole('button', { name: 'Save' }).click()
+    await page.getByRole('button', { name: 'Save', exact: true }).click()
     await expect(page.getByRole('button', { name: 'Discard changes' })).toBeHidden()
   }
   await save()
@@ -74,7 +74,7 @@ test('the facility’s rules are checked, saved, and never overwrite a newer ver
     return null
   })
   expect(version).not.toBeNull()
-  await page.getByRole('button', { name: 'Save' }).click()
+  await page.getByRole('button', { name: 'Save', exact: true }).click()
   await expect(page.getByRole('main').getByRole('alert')).toContainText('check this section and save again')
   // Regression: the reason stood out of sight, and what had been typed was thrown away.
   const load = page.getByRole('button', { name: 'Load their changes' })
@@ -94,10 +94,10 @@ test('the facility’s rules are checked, saved, and never overwrite a newer ver
     const peers = page.getByLabel('Static peers')
     const [first, second] = await freePorts(2)
     await peers.fill(`localhost:${first}\n127.0.0.1`)
-    await page.getByRole('button', { name: 'Save' }).click()
+    await page.getByRole('button', { name: 'Save', exact: true }).click()
     await expect(page.getByText('Entry 2: must be host:port, for example')).toBeVisible()
     await peers.fill(`127.0.0.1:${first}\nlocalhost:${second}`)
-    await page.getByRole('button', { name: 'Save' }).click()
+    await page.getByRole('button', { name: 'Save', exact: true }).click()
     await expect(page.getByText('Discovery settings saved')).toBeVisible()
     await page.reload()
     await expect(peers).toHaveValue(`127.0.0.1:${first}\nlocalhost:${second}`)
@@ -122,6 +122,8 @@ test('the CA certificate is the one whose fingerprint is shown', async ({ page, 
 test('a member sees the certificates and no other section', async ({ page, context, node }) => {
   await signIn(context, node, await addPerson(node))
   await page.goto(`${node.url}/settings?tab=facility`)
+  await expect(page.getByRole('heading', { name: 'You do not have access to this page' })).toBeVisible()
+  await page.goto(`${node.url}/settings`)
   await expect(page.getByRole('navigation', { name: 'Settings' }).getByRole('link')).toHaveText([
     'Certificates',
   ])
@@ -132,7 +134,7 @@ test('who may not change the rules can read them', async ({ page, context, node 
   await page.goto(`${node.url}/settings?tab=sign-in`)
   await expect(page.getByText('Only an owner or security officer can change these settings')).toBeVisible()
   await expect(page.getByLabel('Lock after')).toBeDisabled()
-  await expect(page.getByRole('button', { name: 'Save' })).toHaveCount(0)
+  await expect(page.getByRole('button', { name: 'Save', exact: true })).toHaveCount(0)
 })
 
 test('one’s own sessions are listed and ended, and a new password ends the others', async ({
