@@ -142,7 +142,7 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
       await joining.goto(`${third.url}/nodes?id=server-room-1&tab=${tab}`)
       await expect(joining.getByRole('link', { name: 'Open server-room-1 in a new tab' })).toHaveAttribute(
         'href',
-        new RegExp(`:${first.port}/nodes\\?id=server-room-1&tab=${tab}$`),
+        new RegExp(`:${first.port}/nodes\\?id=server-room-1&tab=${tab}#from=`),
       )
       await expect(joining.getByRole('heading', { name: heading, exact: true })).toHaveCount(0)
     }

@@ -83,7 +83,7 @@ test('a node that is away names the others, which have the same page @full', { t
   await expect(link).toBeHidden()
   await node.stop()
   await expect(link).toBeVisible()
-  await expect(link).toHaveAttribute('href', 'https://127.0.0.2:7443/presence')
+  await expect(link).toHaveAttribute('href', /^https:\/\/127\.0\.0\.2:7443\/presence#from=\w+$/)
   // The failed node may have been the one that was cut off.
   await expect(page.getByRole('link', { name: 'kaldvik-3' })).toBeVisible()
   await expectAccessible(page)

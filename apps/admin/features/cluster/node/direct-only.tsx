@@ -5,6 +5,7 @@ import { Alert } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import { trpc } from '../../../lib/api.ts'
+import { linkSession } from '../../../lib/auth/linked-sessions.ts'
 import { paths } from '../../../lib/paths.ts'
 
 interface DirectOnlyProps {
@@ -28,7 +29,7 @@ export function DirectOnly({ node, tab, title, children }: DirectOnlyProps) {
   return (
     <Alert variant="info" isInline component="h2" title={title}>
       {member.url !== null && !cluster?.isLoadBalanced && (
-        <a href={member.url + paths.nodes(node, tab)} target="_blank" rel="noreferrer">
+        <a href={linkSession(member.url + paths.nodes(node, tab))} target="_blank" rel="noreferrer">
           {t`Open ${node} in a new tab`}
         </a>
       )}
