@@ -104,4 +104,19 @@ test('a manager sets escalation steps and a template, and a member raises the al
     await expect(page.getByRole('menuitem', { name: 'Leave this channel' })).toBeVisible()
     await expect(page.getByRole('menuitem', { name: 'Alarm settings' })).toHaveCount(0)
   })
+
+  await test.step('on a phone, the Alarms tab leads to a new alarm in a channel', async () => {
+    const { page } = ana
+    await message(page, 'Evacuate now').getByRole('button', { name: 'I am safe' }).click()
+    await page.setViewportSize({ width: 390, height: 780 })
+    await page.goto(`${node.url}/messages?view=alarms`)
+    await page.getByRole('button', { name: 'Raise alarm' }).click()
+    const choice = page.getByRole('dialog').getByRole('button', { name: `#${channel.name}`, exact: true })
+    await expect(choice).toBeVisible()
+    await expectAccessible(page)
+    await choice.click()
+    await page.getByRole('textbox', { name: `Message ${channel.name}` }).fill('Smoke in hall 2.')
+    await page.getByRole('button', { name: 'Send', exact: true }).click()
+    await expect(message(ben.page, 'Smoke in hall 2.')).toContainText('Ringing')
+  })
 })

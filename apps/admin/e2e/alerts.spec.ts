@@ -18,9 +18,11 @@ test('an owner finds an alert behind the bell, mutes it, and adds a mail rule', 
   await page.getByRole('button', { name: 'All alerts' }).click()
   const alert = page.getByRole('row', { name: /metrics/ })
   await expect(alert.getByRole('link', { name: 'Open node' })).toBeVisible()
-  await alert.getByRole('button').click()
+  await alert.getByRole('button').last().click()
   await page.getByRole('menuitem', { name: 'Snooze for 1 hour' }).click()
   await expect(alert).toContainText('Snoozed until')
+  await alert.getByRole('button', { name: 'Details' }).click()
+  await expect(page.getByRole('definition')).toContainText('metrics')
   await expectAccessible(page)
 
   await page.getByRole('tab', { name: 'Alert delivery' }).click()

@@ -3,6 +3,7 @@ import { createRenderer, type Render } from '@holdfast/api/client/translation/re
 import type { TextValue } from '@holdfast/api/contract/node-text'
 import { i18n } from '../i18n.ts'
 import { loadPart } from './catalogue-parts.ts'
+import { nodeWording } from './node-wording.ts'
 
 const noMessages = {}
 let current: { messages: object; render: Render } | undefined
@@ -20,7 +21,7 @@ export function renderNodeText(text: TextValue): string {
   const messages = globalThis.holdfastParts?.node ?? noMessages
   if (current?.messages !== messages) {
     const options = { locale: i18n.locale, messages, nameOf: (id: string) => nameOf(id), isLocalTime: true }
-    current = { messages, render: createRenderer(options) }
+    current = { messages, render: createRenderer({ ...options, wording: nodeWording }) }
   }
   return current.render(text)
 }

@@ -4,6 +4,7 @@ import type { PresenceState } from '@holdfast/api/contract/frames'
 import { queryLimits } from '@holdfast/api/contract/limits'
 import { useCallback, useSyncExternalStore } from 'react'
 import { liveQueries } from '../../lib/api.ts'
+import { usePerson } from '../people/people.ts'
 import { useLive } from '../use-messaging.tsx'
 
 type State = PresenceState['state']
@@ -55,3 +56,7 @@ export function usePresence(person: string | undefined): State | undefined {
   const read = () => (isLive ? states.get(person ?? '') : undefined)
   return useSyncExternalStore(subscribe, read, read)
 }
+
+/** A built-in program runs inside the node, so it would always appear offline. */
+export const usePeerPresence = (peer: string | undefined): State | undefined =>
+  usePresence(usePerson(peer)?.isBuiltIn ? undefined : peer)

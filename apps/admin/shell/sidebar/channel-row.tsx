@@ -19,7 +19,7 @@ import { unreadText } from '../../live/live-state.ts'
 import { AuthorDisc, ChannelDisc } from '../../live/people/author.tsx'
 import { usePerson } from '../../live/people/people.ts'
 import { useAuthorOf } from '../../live/people/use-authors.tsx'
-import { usePresence } from '../../live/presence/use-presence.ts'
+import { usePeerPresence } from '../../live/presence/use-presence.ts'
 import { useLive } from '../../live/use-messaging.tsx'
 import { useNodeText } from '../../live/use-node-text.ts'
 import css from './channel-row.module.css'
@@ -42,7 +42,7 @@ export const ChannelRow = memo(function ChannelRow({
 }: ChannelRowProps) {
   const { id, last } = channel
   const peer = channel.peers ? undefined : channel.peer
-  const presence = usePresence(peer?.id)
+  const presence = usePeerPresence(peer?.id)
   const hasUrgent = useUrgentCount((other) => other === id) > 0
   const isDirect = channel.kind === 'direct'
   const previewId = useId()

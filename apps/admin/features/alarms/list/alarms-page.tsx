@@ -14,6 +14,7 @@ import { Loading } from '../../messaging/panes/nothing-open.tsx'
 import buttons from '../card/alarms.module.css'
 import type { Fault } from '../card/fault.ts'
 import { SilenceList, silencesTitle } from '../duty/silence-list.tsx'
+import { RaiseAlarmButton } from '../policy/entry-points.tsx'
 import { ReportLink } from '../report/report-link.tsx'
 import { contentKey } from '../store/alarm.ts'
 import { AlarmsContext } from '../store/use-alarms.ts'
@@ -59,7 +60,11 @@ export function AlarmsPage({ onBack }: { onBack: () => void }) {
         <div className={layout.topText}>
           <h2>{t`Alarms`}</h2>
         </div>
-        {!isPhone && <TextButton onClick={() => showWall(address)}>{t`Wall view`}</TextButton>}
+        {isPhone ? (
+          <RaiseAlarmButton listsChannels />
+        ) : (
+          <TextButton onClick={() => showWall(address)}>{t`Wall view`}</TextButton>
+        )}
         <ReportLink />
       </header>
       <StateTabs address={address} counts={list.counts} />
@@ -101,7 +106,7 @@ function Empty({ address, list }: { address: ListAddress; list: Faults }) {
     <div className={frame.empty}>
       <BellIcon />
       <h2>{t`No active alarms`}</h2>
-      <p>{t`An alarm is a message that asks for acknowledgement. To send one, select “Alarm” or “+” beside the message field.`}</p>
+      <p>{t`An alarm is a message that rings until someone acknowledges it. You can raise one in any conversation.`}</p>
     </div>
   )
 }

@@ -32,14 +32,15 @@ export function AlarmSettingsItem({ detail }: { detail: ChannelMembership }) {
   )
 }
 
-export function RaiseAlarmButton() {
-  if (useTemplates().length === 0) return null
+/** Without `listsChannels`, it offers only templates, and is hidden if there are none. */
+export function RaiseAlarmButton({ listsChannels = false }: { listsChannels?: boolean }) {
+  if (useTemplates().length === 0 && !listsChannels) return null
   return (
     <button
       type="button"
       className={css.button}
       aria-haspopup="dialog"
-      onClick={() => showDialog((close) => <RaiseDialog onClose={close} />)}
+      onClick={() => showDialog((close) => <RaiseDialog listsChannels={listsChannels} onClose={close} />)}
     >
       <BullhornIcon />
       {t`Raise alarm`}

@@ -10,6 +10,7 @@ import { paths } from '../../../lib/paths.ts'
 import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
 import { RingsFirst } from '../duty/entry-points.tsx'
 import { ackText } from './ack-text.ts'
+import { AlarmChannels } from './alarm-channels.tsx'
 import css from './alarm-policy.module.css'
 import { ListDialog } from './list-dialog.tsx'
 import { useTemplates } from './use-templates.ts'
@@ -17,7 +18,13 @@ import { useTemplates } from './use-templates.ts'
 /** The second click of a double click on a template must not confirm it. */
 const armMs = 500
 
-export function RaiseDialog({ onClose }: { onClose: () => void }) {
+interface RaiseDialogProps {
+  /** Below the templates, it lists the channels in which the user can write an alarm. */
+  listsChannels?: boolean
+  onClose: () => void
+}
+
+export function RaiseDialog({ listsChannels, onClose }: RaiseDialogProps) {
   const templates = useTemplates()
   const [choice, setChoice] = useState<Pick<AlarmTemplateView, 'channel' | 'name'> | null>(null)
   const chosen = templates.find(({ channel, name }) => channel === choice?.channel && name === choice.name)
@@ -25,16 +32,22 @@ export function RaiseDialog({ onClose }: { onClose: () => void }) {
   if (chosen !== undefined) return <Confirmation key={chosen.text} template={chosen} onClose={onClose} />
   return (
     <ListDialog title={t`Raise alarm`} variant="small" onClose={onClose}>
-      <p className={css.help}>{t`Choose an alarm. You confirm it in the next step.`}</p>
-      <ul className={css.rows}>
-        {templates.map((template) => (
-          <li key={`${template.channel} ${template.name}`}>
-            <button type="button" className={css.choice} onClick={() => setChoice(template)}>
-              <strong dir="auto">{template.name}</strong> <small dir="auto">#{template.channelName}</small>
-            </button>
-          </li>
-        ))}
-      </ul>
+      {templates.length > 0 && (
+        <>
+          <p className={css.help}>{t`Choose an alarm. You confirm it in the next step.`}</p>
+          <ul className={css.rows}>
+            {templates.map((template) => (
+              <li key={`${template.channel} ${template.name}`}>
+                <button type="button" className={css.choice} onClick={() => setChoice(template)}>
+                  <strong dir="auto">{template.name}</strong>{' '}
+                  <small dir="auto">#{template.channelName}</small>
+                </button>
+              </li>
+            ))}
+          </ul>
+        </>
+      )}
+      {listsChannels && <AlarmChannels onChosen={onClose} />}
     </ListDialog>
   )
 }

@@ -33,7 +33,7 @@ export function urgencyTexts(urgency: Urgency) {
 export const toneOf = ({ ack, priority }: Urgency) => (ack || priority === 'urgent' ? 'danger' : 'warning')
 
 /** A change between an alarm and a roll call keeps the deadline. */
-function urgencyOf(kind: Kind, previous: Urgency | undefined): Urgency {
+export function urgencyOf(kind: Kind, previous: Urgency | undefined): Urgency {
   if (previous !== undefined && kindOf(previous) === kind) return previous
   if (kind === 'important') return { priority: 'high' }
   const withinMs = previous?.ack?.withinMs ?? defaultDeadlineMs

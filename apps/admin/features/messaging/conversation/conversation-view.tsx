@@ -18,7 +18,7 @@ import { lastRead, noneWaiting } from '../../../live/live-state.ts'
 import { noSends } from '../../../live/outbox/sends.ts'
 import { useAuthors, usePerson } from '../../../live/people/people.ts'
 import { useAuthorOf } from '../../../live/people/use-authors.tsx'
-import { usePresence } from '../../../live/presence/use-presence.ts'
+import { usePeerPresence } from '../../../live/presence/use-presence.ts'
 import { useIsWatched, useLive, useMessaging } from '../../../live/use-messaging.tsx'
 import { ChannelStatus } from '../../alarms/duty/entry-points.tsx'
 import { StatusMark } from '../../identity/profile/status-mark.tsx'
@@ -53,7 +53,7 @@ export const ConversationView = memo(function ConversationView(props: Conversati
   const conversation = useLive((state) => state.conversations.get(id))
   const sends = useLive((state) => state.sends.get(id) ?? noSends)
   const waiting = useLive((state) => state.waiting.get(id) ?? noneWaiting)
-  const presence = usePresence(channel.peer?.id)
+  const presence = usePeerPresence(channel.peer?.id)
   const authorOf = useAuthorOf()
   const { detail } = useMembers(id)
   const marks = useMarks(id)

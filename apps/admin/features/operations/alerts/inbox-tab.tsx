@@ -4,6 +4,7 @@ import { alertKey, type NodeAlert, type ResolvedAlert } from '@holdfast/api/cont
 import { t } from '@lingui/core/macro'
 import { Flex, List, ListItem, Title } from '@patternfly/react-core'
 import { useMutation, useQuery } from '@tanstack/react-query'
+import { Facts } from '../../../components/details/facts.tsx'
 import { Link } from '../../../components/link.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { HelpLink } from '../../../components/page/help-link.tsx'
@@ -68,6 +69,11 @@ const resolvedColumns: Column<ResolvedAlert>[] = [
   },
 ]
 
+/** Support, the manual and monitoring systems name an alert by its code. */
+const alertDetails = ({ code }: { code: string }) => (
+  <Facts label={t`Details`} facts={[{ term: t`Alert code`, value: <code dir="ltr">{code}</code> }]} />
+)
+
 export function InboxTab() {
   const may = useAllowed()
   const toasts = useToasts()
@@ -111,6 +117,7 @@ export function InboxTab() {
         columns={openColumns}
         rows={list.data?.alerts}
         rowKey={alertKey}
+        expanded={alertDetails}
         error={list.error}
         onRetry={() => void list.refetch()}
         empty={{ title: t`No open alerts`, body: t`Problems on any node appear here.` }}
@@ -123,6 +130,7 @@ export function InboxTab() {
             label={t`Recently resolved`}
             columns={resolvedColumns}
             rows={resolved.data}
+            expanded={alertDetails}
             rowKey={(row) => `${alertKey(row)} ${row.resolvedAt}`}
             empty={{ title: t`No resolved alerts`, body: null }}
           />

@@ -2,6 +2,9 @@
 import { type Messages, setupI18n } from '@lingui/core'
 import { fillIn, inEnglish, type NodeText, nameText, type TextValue } from '../../contract/node-text.ts'
 
+/** By the ID of a text: the sentence that is shown in its place, built from the rendered values. */
+export type Wording = ReadonlyMap<string, (values: string[]) => string>
+
 export interface RendererOptions {
   /** With the region, if it is known. */
   locale: string
@@ -11,6 +14,7 @@ export interface RendererOptions {
   nameOf(personId: string): string | undefined
   /** The runtime's time zone is the reader's. Otherwise each time names its zone. */
   isLocalTime: boolean
+  wording?: Wording
 }
 
 export type Render = (text: TextValue) => string
@@ -54,7 +58,7 @@ const formatTime = (locale: string, timeMs: number, timeZone: string | undefined
     numberingSystem: 'latn',
   }).format(timeMs)
 
-export function createRenderer({ locale, messages, nameOf, isLocalTime }: RendererOptions): Render {
+export function createRenderer({ locale, messages, nameOf, isLocalTime, wording }: RendererOptions): Render {
   const i18n = setupI18n({ locale, messages: { [locale]: messages } })
 
   /** Lingui gets only the numbers, for plurals. The other placeholders stay, so that no value is read as message syntax. */
@@ -66,7 +70,10 @@ export function createRenderer({ locale, messages, nameOf, isLocalTime }: Render
 
   function render(value: TextValue): string {
     if (typeof value !== 'object') return String(value)
-    if ('id' in value) return fillIn(translate(value), value, render)
+    if ('id' in value) {
+      const reword = wording?.get(value.id)
+      return reword ? reword(value.values?.map(render) ?? []) : fillIn(translate(value), value, render)
+    }
     try {
       if ('person' in value) return render(nameText(nameOf(value.person) ?? value.english))
       if ('durationMs' in value) return formatDuration(locale, value.durationMs)
