@@ -184,7 +184,7 @@ test('12 conversations fit, members never see the console’s navigation, and st
   await expect(member.getByRole('navigation', { name: 'Pages' })).toHaveCount(0)
   await member.getByRole('link', { name: 'Messages' }).click()
   await member.getByRole('button', { name: 'Inbox', exact: true }).click()
-  await expect(member.getByRole('heading', { name: 'Inbox' })).toBeVisible()
+  await expect(member.getByRole('heading', { name: 'Inbox', exact: true })).toBeVisible()
   await expect(member.getByRole('button', { name: 'Admin console' })).toHaveCount(0)
 
   let connections = 0

@@ -16,7 +16,7 @@ test('the bell keeps unsaved settings, and leaving them asks first', async ({ pa
   await length.fill('15')
   const bell = page.getByRole('button', { name: /^Inbox/ })
   await bell.click()
-  await expect(page.getByRole('heading', { name: 'Inbox' })).toBeInViewport()
+  await expect(page.getByRole('heading', { name: 'Inbox', exact: true })).toBeInViewport()
   await expectAccessible(page)
   await bell.click()
   await expect(length).toHaveValue('15')

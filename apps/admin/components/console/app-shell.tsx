@@ -147,7 +147,7 @@ export function AppShell(props: AppShellProps) {
       </header>
       {isOpen && <div className={css.backdrop} aria-hidden="true" onClick={() => setIsOpen(false)} />}
       {inbox.isOpen && (
-        <aside className={css.inbox} aria-label={t`Account notices`}>
+        <aside className={css.inbox} aria-label={t`Inbox`}>
           {props.inboxDrawer}
         </aside>
       )}

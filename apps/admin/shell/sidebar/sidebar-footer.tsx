@@ -77,7 +77,7 @@ export function InboxButton() {
       {/* Outside the sidebar, whose colours it would inherit. */}
       {inbox.isOpen &&
         createPortal(
-          <aside className={frameCss.inbox} aria-label={t`Account notices`}>
+          <aside className={frameCss.inbox} aria-label={t`Inbox`}>
             <OnDemand onFailure={inbox.toggle}>
               <InboxDrawer inbox={inbox} />
             </OnDemand>
