@@ -1,11 +1,11 @@
-/** Backs the demo up as its owner would: creates a key and a backup, and downloads the backup. */
-import { mkdir, writeFile } from 'node:fs/promises'
+/** Backs the demo up as its owner would: creates a key and a backup, downloads the backup and tests it. */
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { createApi } from '@holdfast/api/client/api'
 import { login } from '@holdfast/api/client/login'
 import type { BackupStatus } from '@holdfast/api/contract/backups'
-import { recoveryKeyText } from '@holdfast/api/contract/recovery-key-text'
+import { recoveryKeysIn, recoveryKeyText } from '@holdfast/api/contract/recovery-key-text'
 import { newRecoveryKey } from '../services/operations/backup/recovery-key.ts'
 import { demoPassword, facilityName, ownerName } from './facility.ts'
 import type { Site } from './live/simulation.ts'
@@ -14,8 +14,17 @@ const pollMs = 50
 
 /** The owner's safe stands in for a place off the node. */
 const safeOf = (dataDir: string): string => join(dataDir, 'safe')
-export const recoveryKitPath = (dataDir: string): string => join(safeOf(dataDir), 'recovery-kit.txt')
+export const backupKeyPath = (dataDir: string): string => join(safeOf(dataDir), 'holdfast-recovery.key')
 export const backupCopyPath = (dataDir: string): string => join(safeOf(dataDir), 'copy.hfbackup')
+
+/** The text of the demo's key file. Empty if a visitor had created a key before the demo did. */
+const readKeyFile = (dataDir: string): Promise<string> =>
+  readFile(backupKeyPath(dataDir), 'utf8').catch(() => '')
+
+export const readBackupKey = async (dataDir: string): Promise<string | null> =>
+  recoveryKeysIn(await readKeyFile(dataDir))[0] ?? null
+
+const isIdle = ({ running, testing }: BackupStatus): boolean => running === null && testing === null
 
 export class DemoBackup {
   private readonly site: Site
@@ -26,21 +35,21 @@ export class DemoBackup {
     this.dataDir = dataDir
   }
 
-  /** Resolves once the node has recorded the copy. @throws Error if the backup or its download fails */
+  /** Resolves once the node has recorded the copy and the test. @throws Error if the backup, its download or its test fails */
   async create(): Promise<void> {
     await using owner = await this.signIn()
     const { api, token, until } = owner
     await mkdir(safeOf(this.dataDir), { recursive: true, mode: 0o700 })
-    const { settings } = await until(({ running }) => running === null)
+    const { settings } = await until(isIdle)
     if (settings.recipient === null) {
       const key = await newRecoveryKey()
       const { recipient, signingKey } = key
-      const kit = recoveryKeyText(key, facilityName, Date.now())
-      await writeFile(recoveryKitPath(this.dataDir), kit, { mode: 0o600 })
+      const text = recoveryKeyText(key, facilityName, Date.now())
+      await writeFile(backupKeyPath(this.dataDir), text, { mode: 0o600 })
       await api.backups.setKey.mutate({ version: settings.version, recipient, signingKey })
     }
     await api.backups.create.mutate()
-    const { failure, last } = await until(({ running }) => running === null)
+    const { failure, last } = await until(isIdle)
     const file = last[0]?.file
     if (failure !== null || file === undefined)
       throw new Error(`The backup failed. ${failure?.message ?? ''}`)
@@ -49,7 +58,13 @@ export class DemoBackup {
     })
     if (!response.ok) throw new Error(`The backup was not downloaded: ${await response.text()}`)
     await writeFile(backupCopyPath(this.dataDir), Buffer.from(await response.arrayBuffer()), { mode: 0o600 })
-    await until(({ outside }) => outside?.file === file)
+    const { recipient } = (await until(({ outside }) => outside?.file === file)).settings
+    const key = await readKeyFile(this.dataDir)
+    // A visitor may have replaced the key.
+    if (recipient === null || !key.includes(recipient)) return
+    await api.backups.test.mutate({ file, key })
+    const { failedTest } = await until(isIdle)
+    if (failedTest !== null) throw new Error(`The backup test failed. ${failedTest.message}`)
   }
 
   private async signIn() {

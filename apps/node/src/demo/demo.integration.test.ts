@@ -1,3 +1,5 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -5,9 +7,10 @@ import { createApi } from '@holdfast/api/client/api'
 import { login } from '@holdfast/api/client/login'
 import { connectNode, createNodeFetch, fetchUntrustedCa } from '@holdfast/api/client/node'
 import { idSchema } from '@holdfast/api/contract/names'
-import { afterAll, expect, it, vi } from 'vitest'
+import { afterAll, describe, expect, it, vi } from 'vitest'
+import { releaseOf, useRelease } from '../../test/compat/built-releases.ts'
 import { parseRecoveryKey } from '../services/operations/backup/recovery-key.ts'
-import { backupCopyPath, recoveryKitPath } from './backup.ts'
+import { backupCopyPath } from './backup.ts'
 import { runDemo } from './demo.ts'
 import { DemoKeys } from './demo-keys.ts'
 import { equipment, equipmentChannel, trialChannel, trialSource } from './equipment.ts'
@@ -42,11 +45,12 @@ async function visit(dataDir: string, keep = false) {
   return {
     api,
     troubles,
+    backupKey: demo.backupKey,
     /** Resolves with the first text that one of the simulated people sends. */
     firstText: async () => {
       const client = connectNode({ urls: [url], token, ca, program: 'demo test' })
       for await (const entry of client.entries()) {
-        if (entry.kind !== 'text' || entry.data?.mentions) continue
+        if (entry.kind !== 'text') continue
         client.close()
         return entry
       }
@@ -64,12 +68,13 @@ async function visit(dataDir: string, keep = false) {
 type Visit = Awaited<ReturnType<typeof visit>>
 const eventually = <T>(check: () => Promise<T>) => vi.waitFor(check, { timeout: 30_000, interval: 100 })
 
-async function expectHealthy({ api }: Visit, dataDir: string): Promise<void> {
-  const { settings, last, outside } = await api.backups.status.query()
+async function expectHealthy({ api, backupKey }: Visit, dataDir: string): Promise<void> {
+  const { settings, last, outside, proven } = await api.backups.status.query()
   expect(outside).toMatchObject({ to: 'download', file: last[0]?.file })
   expect(readFileSync(backupCopyPath(dataDir)).length).toBeGreaterThanOrEqual(last[0]?.bytes ?? Number.NaN)
-  const key = await parseRecoveryKey(readFileSync(recoveryKitPath(dataDir), 'utf8'))
+  const key = await parseRecoveryKey(backupKey ?? '')
   expect(settings.recipient).toBe(key.recipient)
+  expect(proven).toMatchObject({ file: last[0]?.file })
   await eventually(async () => {
     expect(await api.alarms.health.query()).toMatchObject({
       open: 0,
@@ -78,7 +83,9 @@ async function expectHealthy({ api }: Visit, dataDir: string): Promise<void> {
     })
     // The disk and the load are those of the test machine.
     const { alerts } = await api.alerts.list.query()
-    expect(alerts.filter(({ code }) => /^(backup|alarm|duty|program|device|pager)/.test(code))).toEqual([])
+    expect(alerts.filter(({ code }) => /^(backup|clock|alarm|duty|program|device|pager)/.test(code))).toEqual(
+      [],
+    )
   })
   const programs = await api.tokens.list.query()
   for (const { name, status } of equipment) {
@@ -171,6 +178,25 @@ it('shows a healthy site with its history, images, live talk and an alarm to try
   await expectHealthy(again, dataDir)
   await again.firstText()
   expect(again.troubles).toEqual([])
+})
+
+describe('a demo folder of 0.4.0', { tags: 'full' }, () => {
+  const release = useRelease(releaseOf('0.4.0'))
+
+  it('becomes a healthy site with an alarm to try', async () => {
+    const dataDir = join(folder, 'released')
+    const old = spawn(release().program, ['demo', '--json', '--port', '0', '--data', dataDir], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    })
+    old.stdout.once('data', () => old.kill('SIGTERM'))
+    await once(old, 'exit')
+    expect((await DemoKeys.load(dataDir))?.complete).toBe(true)
+
+    await using demo = await visit(dataDir, true)
+    await expectHealthy(demo, dataDir)
+    await tryAlarm(demo, 'reaction')
+    expect(demo.troubles).toEqual([])
+  })
 })
 
 it('does not touch a folder that holds something else', async () => {

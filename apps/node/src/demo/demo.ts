@@ -10,7 +10,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { acquireLock } from '@holdfast/db'
 import { type ServingNode, serveNode } from '../roles/serve-node.ts'
 import { fingerprint } from '../trust/certificates.ts'
-import { DemoBackup } from './backup.ts'
+import { DemoBackup, readBackupKey } from './backup.ts'
 import { DemoKeys } from './demo-keys.ts'
 import { guide, pagerOwners, people } from './facility.ts'
 import { electricians } from './history/duty-history.ts'
@@ -43,6 +43,8 @@ export interface RunningDemo {
   /** The address of the channel in which a visitor triggers an alarm. */
   trialUrl: string
   caFingerprint: string
+  /** The secret key of the demo's backups; null if a visitor has created the only key. */
+  backupKey: string | null
   stop(reason: string): Promise<void>
 }
 
@@ -72,6 +74,7 @@ export async function runDemo(options: DemoOptions): Promise<RunningDemo> {
       url: node.url,
       trialUrl: `${node.url}/messages?id=${channel}`,
       caFingerprint: node.caFingerprint,
+      backupKey: await readBackupKey(dataDir),
       stop,
     }
   } catch (error) {
@@ -110,7 +113,7 @@ async function siteOf(node: ServingNode, running: AsyncDisposableStack): Promise
 }
 
 /**
- * Resolves once the site is healthy: it has a backup, its pagers are connected and its equipment has reported.
+ * Resolves once the site is healthy: it has a tested backup, its pagers are connected and its equipment has reported.
  * @returns the ID of the guide's channel
  */
 async function simulate(

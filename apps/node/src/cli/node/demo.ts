@@ -1,4 +1,3 @@
-import { resolve } from 'node:path'
 import { Command } from 'commander'
 import { configSchema } from '../../config/config.ts'
 import { integer } from '../arguments.ts'
@@ -25,7 +24,7 @@ export function demoCommand(): Command {
     .option('--json', 'print one JSON value with the address and credentials')
     .addHelpText(
       'after',
-      '\nThe harbour, its people and their messages are fictional. All users have the same password, so the demo listens on\nthis machine only and is not announced on the network. SIGINT or SIGTERM stops it.\n\nAt each start, the demo creates a backup and downloads it to safe/ in its data folder, beside the recovery kit with the\nbackup key. The node counts that download as a copy off the machine, but it stays on this computer and protects nothing.',
+      '\nThe harbour, its people and their messages are fictional. All users have the same password, so the demo listens on\nthis machine only and is not announced on the network. SIGINT or SIGTERM stops it.\n\nAt each start, the demo creates a backup, tests it, and downloads it to safe/ in its data folder, beside the backup\nkey. The node counts that download as a copy off the machine, but it stays on this computer and protects nothing.',
     )
     .action(demo)
 }
@@ -35,15 +34,13 @@ async function demo(flags: DemoFlags): Promise<void> {
   const { demoPassword, facilityName, guide, ownerName, triggerEmoji } = await import(
     '../../demo/facility.ts'
   )
-  const { recoveryKitPath } = await import('../../demo/backup.ts')
   const running = await runDemo({
     dataDir: flags.data,
     port: flags.port,
     keep: flags.keep === true,
     onTrouble: (error) => note(`demo: ${error.message}`),
   })
-  const { url, trialUrl, caFingerprint } = running
-  const recoveryKit = recoveryKitPath(resolve(flags.data))
+  const { url, trialUrl, caFingerprint, backupKey } = running
   if (flags.json)
     printJson({
       url,
@@ -51,7 +48,7 @@ async function demo(flags: DemoFlags): Promise<void> {
       facility: facilityName,
       name: ownerName,
       password: demoPassword,
-      recoveryKit,
+      backupKey,
     })
   else
     print(
@@ -61,8 +58,7 @@ async function demo(flags: DemoFlags): Promise<void> {
         `  Password        ${demoPassword}   (the same for all users)`,
         `  CA fingerprint  ${caFingerprint}`,
         `  Data folder     ${flags.data}, emptied at each start without --keep`,
-        `  Recovery kit    ${recoveryKit}`,
-        '                  Test the backup with its key under Backups. The backup’s copy stays on this computer.',
+        '  The browser warns about the certificate, because the demo has its own CA. Continue to the site.',
         '',
         'Try an alarm:',
         `  1. Open Messages > ${guide.channel} (${trialUrl}).`,
@@ -70,6 +66,9 @@ async function demo(flags: DemoFlags): Promise<void> {
         '  3. Select Acknowledge when it rings.',
         '  4. Select Timeline on the alarm to see its rule and who was rung.',
         '',
+        ...(backupKey === null
+          ? []
+          : ['Test a backup: open Backups, select Test, and paste this backup key:', `  ${backupKey}`, '']),
         'Press Ctrl-C to stop. All data is fictional; do not enter real data.',
       ].join('\n'),
     )

@@ -5,6 +5,7 @@
 import type { Authority } from '../../data/authority.ts'
 import { openDataFolder } from '../../data/data-folder.ts'
 import { NodeValues } from '../../data/node-values.ts'
+import { systemClock } from '../../platform/clock.ts'
 import { createLogger } from '../../platform/logger.ts'
 import { version } from '../../platform/version.ts'
 import { workOffline } from '../../roles/offline.ts'
@@ -84,11 +85,12 @@ export async function upgradeDataFolder(
   keys: DemoKeys,
   onTrouble: (error: Error) => void,
 ): Promise<void> {
-  const now = Date.now()
-  const clock = new HistoryClock(now)
+  // The node has stored the machine's uptime, and would take that of a history clock for decades of sleep.
+  const clock = systemClock
+  const now = clock.now()
   const secrets: Secrets = {}
   const folder = await openDataFolder({ dataDir, facility: facilityName, nodeName, publicNames: [], clock })
-  await workOffline(folder, { logger: createLogger({ level: 'error' }), clock }, (core) =>
+  await workOffline(folder, { logger: createLogger({ level: 'error' }) }, (core) =>
     withFiles(core, (files) => {
       const existing = new Set([...core.directory.channels.values()].map(({ name }) => name))
       const steps = [
@@ -103,7 +105,7 @@ export async function upgradeDataFolder(
         ...sceneSteps(now, files).map((step) => ({ ...step, at: now })),
       ]
       // A visitor may have removed a person or channel that a step needs.
-      return new History(core, clock).apply(steps, onTrouble)
+      return new History(core, new HistoryClock(now)).apply(steps, onTrouble)
     }),
   )
   await keys.markComplete(secrets)

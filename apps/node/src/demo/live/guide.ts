@@ -5,15 +5,14 @@
 import type { Client } from '@holdfast/api/client'
 import { createApi } from '@holdfast/api/client/api'
 import { connectNode } from '@holdfast/api/client/node'
-import { isPager } from '@holdfast/api/contract/pager-link'
 import { alarmAck, trialChannel, trialSource } from '../equipment.ts'
-import { ownerName, triggerEmoji } from '../facility.ts'
+import { triggerEmoji } from '../facility.ts'
 import type { SimulatedEquipment } from './simulated-equipment.ts'
 import type { SimulatedPerson } from './simulated-person.ts'
 import type { Simulation, Site } from './simulation.ts'
 
 /** Minimum and maximum, in ms. */
-const pace = { poll: [500, 500], answer: [1500, 2500], repair: [8000, 8000], greeting: [1500, 1500] } as const
+const pace = { poll: [500, 500], answer: [1500, 2500], repair: [8000, 8000] } as const
 /** An ignored fault ends before its deadline, so that the site stays healthy. */
 const faultMs = alarmAck.withinMs - 30_000
 
@@ -22,7 +21,7 @@ export interface GuideOptions {
   simulation: Simulation
   token: string
   equipment: SimulatedEquipment
-  /** Answers after the acknowledgement, and sees the owner arrive, because programs cannot see presence. */
+  /** Answers after the acknowledgement. */
   technician: SimulatedPerson | undefined
 }
 
@@ -30,7 +29,6 @@ export class Guide {
   private readonly o: GuideOptions
   private client: Client | null = null
   private triggers = 0
-  private hasGreeted = false
 
   constructor(options: GuideOptions) {
     this.o = options
@@ -49,15 +47,6 @@ export class Guide {
       if (isTrigger) simulation.spawn(() => this.runFault())
     })
     await client.live()
-    const api = createApi({ urls: [site.url], token, fetch: site.fetch })
-    const { roles } = await api.duty.list.query()
-    const holders = roles.flatMap((role) => (role.channel?.id === this.channelId ? role.people : []))
-    this.o.technician?.watchPresence((people) => {
-      const hasArrived = people.some(
-        ({ person, devices }) => holders.includes(person) && devices.some((device) => !isPager(device)),
-      )
-      if (hasArrived && !this.hasGreeted) simulation.spawn(() => this.greet(client))
-    })
   }
 
   /** Empty if a visitor has removed the guide from its channel. */
@@ -67,14 +56,6 @@ export class Guide {
 
   stop(): void {
     this.client?.close()
-  }
-
-  /** The console shows a toast for a mention, which leads the visitor from Overview to the channel. */
-  private async greet(client: Client): Promise<void> {
-    this.hasGreeted = true
-    await this.o.simulation.pause(pace.greeting)
-    if (this.triggers > 0) return
-    await client.send(this.channelId, `Ready, @${ownerName}? Select ${triggerEmoji} above, or write "alarm".`)
   }
 
   /** A further trigger repeats the report and takes the fault over. */

@@ -4,7 +4,6 @@ import type { DeviceKey } from '@holdfast/api/client/device-key'
 import { login } from '@holdfast/api/client/login'
 import { connectNode, type NodeTrust } from '@holdfast/api/client/node'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import type { PresenceState } from '@holdfast/api/contract/frames'
 import type { Priority } from '@holdfast/api/contract/names'
 import { demoPassword } from '../facility.ts'
 import { between, type Random } from '../wording.ts'
@@ -31,7 +30,6 @@ export class SimulatedPerson {
   private readonly readers = new Map<string, NodeJS.Timeout>()
   private away = false
   private barred = false
-  private onPresence: ((people: PresenceState[]) => void) | null = null
 
   constructor(options: SimulatedPersonOptions) {
     this.o = options
@@ -65,14 +63,6 @@ export class SimulatedPerson {
     this.client = client
     client.on('entry', (entry) => this.readSoon(entry.channel))
     await client.live()
-    if (this.onPresence === null) return
-    client.on('presence', this.onPresence)
-    client.watchPresence(true, { devices: true })
-  }
-
-  /** Reports everyone's presence and devices, from the next connection on. */
-  watchPresence(listener: (people: PresenceState[]) => void): void {
-    this.onPresence = listener
   }
 
   private async signIn(): Promise<string> {
