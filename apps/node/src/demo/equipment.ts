@@ -52,7 +52,7 @@ const reeferRack = (rack: string, weight: number, channel = equipmentChannel) =>
       name: `reefers-${rack.toLowerCase()}`,
       displayName: `Reefer rack ${rack}`,
       channel,
-      status: (at) => `Status: 24 reefers connected, return air ${reading(at, -18, 0.4, 1)} °C.`,
+      status: (at) => `Status OK. 24 reefers connected, return air ${reading(at, -18, 0.4, 1)} °C.`,
     },
     {
       key: 'temperature',
@@ -69,7 +69,7 @@ const crane = (number: number, weight: number) =>
       name: `crane-${number}`,
       displayName: `Crane ${number}`,
       status: (at) =>
-        `Status: in service, ${reading(at, 24 + number, 4)} moves per hour, hoist brake ${reading(at, 58 + number, 6)} °C.`,
+        `Status OK. In service, ${reading(at, 24 + number, 4)} moves per hour, hoist brake ${reading(at, 58 + number, 6)} °C.`,
     },
     {
       key: 'hoist-brake',
@@ -97,7 +97,11 @@ export const equipment: readonly Equipment[] = [
   trialSource,
   reeferRack('C', 10),
   machine(
-    { name: 'gate-lane-3', displayName: 'Gate barrier, lane 3', status: () => 'Status: barrier is ready.' },
+    {
+      name: 'gate-lane-3',
+      displayName: 'Gate barrier, lane 3',
+      status: () => 'Status OK. Barrier is ready.',
+    },
     {
       key: 'barrier',
       text: 'Lane 3: barrier does not close.',
@@ -110,7 +114,7 @@ export const equipment: readonly Equipment[] = [
     {
       name: 'pump-quay-4',
       displayName: 'Drainage pump, quay 4',
-      status: (at) => `Status: sump level ${reading(at, 35, 15)} %.`,
+      status: (at) => `Status OK. Sump level ${reading(at, 35, 15)} %.`,
     },
     {
       key: 'sump-level',
@@ -126,7 +130,7 @@ export const equipment: readonly Equipment[] = [
     displayName: 'Tide gauge',
     channel: weatherChannel,
     rules: [{ when: { contains: ['status'] }, do: 'ignore' }],
-    status: (at) => `Status: water level ${tideMetres(at).toFixed(2)} m above chart datum.`,
+    status: (at) => `Status OK. Water level ${tideMetres(at).toFixed(2)} m above chart datum.`,
   },
   {
     name: 'network-monitor',

@@ -166,12 +166,13 @@ const ownerUnread: Readonly<Record<string, number>> = {
 
 async function markWhatWasRead(history: History, random: Random): Promise<void> {
   const { directory } = history.core
+  const archived = new Set(channels.filter((each) => each.archived).map(({ name }) => name))
   const unreadDirect = await history.direct('sigrid', ownerName)
   for (const channel of directory.channels.values()) {
     const rows = [...channel.members.keys()].map((personNo): [number, number, number, number] => {
       const person = directory.peopleByNo.get(personNo)
       // An unread safety alert would greet its reader with the banner for urgent messages.
-      const isCurrent = channel.kind === 'announcement' || random() < 0.6
+      const isCurrent = channel.kind === 'announcement' || archived.has(channel.name ?? '') || random() < 0.6
       const behind =
         person?.name === ownerName
           ? (ownerUnread[channel.name ?? ''] ?? Number(channel.id === unreadDirect))
