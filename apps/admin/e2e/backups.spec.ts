@@ -87,7 +87,7 @@ test('a backup key is created in the browser, and backups are encrypted with it'
   await expect(table.getByText('.hfbackup')).toBeVisible({ timeout: 120_000 })
   await expect(table.getByText('never')).toBeVisible()
 
-  await test.step('it is tested: with a mistyped key, the key file, and after damage', async () => {
+  await test.step('it is tested: with a mistyped key, with the key file, damaged, and repaired', async () => {
     const dialog = page.getByRole('dialog', { name: 'Test backup' })
     const result = page.getByRole('status', { name: 'Backup test' })
     const start = async (key: string) => {
@@ -116,6 +116,10 @@ test('a backup key is created in the browser, and backups are encrypted with it'
     await expect(result).toContainText('The backup is damaged', { timeout: 120_000 })
     await expect(result).toContainText('Last successful test:')
     await writeFile(path, sound)
+    await table.getByRole('button', { name: 'Test', exact: true }).click()
+    await start(text)
+    await expect(dialog).toBeHidden()
+    await expect(result).toHaveText(/^Last successful test:.*\.hfbackup\)\.$/, { timeout: 120_000 })
   })
 
   await test.step('it is downloaded, and then known to be elsewhere', async () => {

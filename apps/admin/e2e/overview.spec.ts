@@ -10,7 +10,8 @@ test('the status board shows a missing backup, a stopped node and an overdue ala
   await signIn(context, node)
   await page.goto(node.url)
   await expect(page.getByText('Live', { exact: true })).toBeVisible()
-  await expect(page.getByRole('heading', { name: 'Your data is not protected' })).toBeVisible()
+  await expect(page.getByRole('heading', { name: '1 problem needs attention' })).toBeVisible()
+  await expect(page.getByRole('list', { name: 'Problems' })).toContainText('The facility has no backup.')
   const tile = (name: string) => page.getByRole('region', { name, exact: true })
   await expect(tile('Nodes')).toContainText('1 of 1 online')
   await expect(tile('Last backup')).toContainText('No backup key yet')
@@ -48,7 +49,7 @@ test('the status board shows a missing backup, a stopped node and an overdue ala
   await expect(trust).toHaveAttribute('href', '/trust')
   await page.getByRole('button', { name: /^Mark as done: Trust/ }).click()
   await page.reload()
-  await expect(page.getByRole('link', { name: 'Create a backup key' })).toBeVisible()
+  await expect(page.getByRole('link', { name: 'Open backups' })).toBeVisible()
   await expect(trust).toBeHidden()
 
   await tile('Last backup').getByRole('link').click()

@@ -55,6 +55,7 @@ export const securityHelp: Readonly<Record<SecurityFinding['check'], string>> = 
 export const alertTable = 'reference/alerts'
 export const dutyHelp = 'using/duty'
 export const maintenanceHelp = 'using/maintenance'
+export const backupTestHelp = 'operating/backup#test-a-backup'
 export const pagerHelp = 'using/phone'
 export const siteCertificateHelp = 'operating/site-certificate'
 export const sourceRulesHelp = 'operating/source-rules'

@@ -25,6 +25,10 @@ export const severity = (level: Alert['level']): number => alertLevels.indexOf(l
 /** A code without its suffix: `device-offline` of `device-offline:d_0m…`. */
 export const baseCode = (code: string): string => code.split(':', 1)[0] ?? code
 
+/** The code of the alert that lists this alert's subject among all others. Null: there is none. */
+export const summaryCodeOf = (code: string): string | null =>
+  /^(input-unknown-sender|webhook-unknown-token|duty-unreachable:[^:]+):/.exec(code)?.[1] ?? null
+
 /** A new code changes the keys in replicated settings, so it needs a version gate in the node's state/alert-key.ts. */
 const facilityCodes: ReadonlySet<string> = new Set([
   'alarm-flood',

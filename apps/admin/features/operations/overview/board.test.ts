@@ -1,5 +1,7 @@
+import type { NodeAlert } from '@holdfast/api/contract/alerts'
 import { expect, test } from 'vitest'
 import { type BoardFacts, boardTiles } from './board.ts'
+import { problemsOf } from './problems.ts'
 import { verdictOf } from './verdict.ts'
 
 const hourMs = 3_600_000
@@ -35,73 +37,120 @@ const tilesOf = (change: object = {}) =>
   boardTiles({ status, nodes: [node('one', 'single')], backups, alarms, now, ...change } as BoardFacts)
 const tile = (key: string, change?: object) => tilesOf(change).find((each) => each.key === key)
 
+const alert = (code: string, more: object = {}) =>
+  ({ level: 'warning', code, message: code, since: now, node: 'one', ...more }) as NodeAlert
+const problems = (change: object = {}, alerts: NodeAlert[] = []) =>
+  problemsOf(
+    alerts,
+    tilesOf(change).flatMap(({ findings }) => findings ?? []),
+  )
+const verdict = (change: object = {}) => verdictOf(tilesOf(change), problems(change))
+const cluster = (...states: string[]) => ({ nodes: states.map((state, n) => node(`n${n}`, 'member', state)) })
+const grave = { level: 'alert' }
+
 test('a recent copy off the machine makes the board green, and its location is shown', () => {
-  expect(verdictOf(tilesOf(), [])).toMatchObject({ look: 'success', title: 'Healthy' })
+  expect(verdict()).toMatchObject({ look: 'success', title: 'Healthy' })
   expect(tile('backup')).toMatchObject({ value: '3 h ago', detail: 'Copy: nas.internal' })
 })
 
-test.each([
-  ['no backup', { last: [] }],
-  ['no copy', { lastCopy: null }],
-  ['a copy that has missed a whole run', { lastCopy: { at: now - 49 * hourMs, location: 'nas' } }],
-])('%s leaves the data unprotected', (_name, change) => {
-  expect(verdictOf(tilesOf({ backups: { ...backups, ...change } }), [])).toMatchObject({
-    look: 'warning',
-    title: 'Your data is not protected',
-  })
+test.each<[string, object, NodeAlert[]]>([
+  ['no backup', { backups: { ...backups, last: [] } }, [alert('backup-missing')]],
+  [
+    'a failing backup',
+    { backups: { ...backups, last: [] } },
+    [alert('backup', grave), alert('backup-missing')],
+  ],
+  ['no copy', { backups: { ...backups, lastCopy: null } }, [alert('backup-stick')]],
+  [
+    'a copy that has missed a whole run',
+    { backups: { ...backups, lastCopy: { at: now - 49 * hourMs, location: 'nas' } } },
+    [alert('backup-copy'), alert('backup-copy-overdue')],
+  ],
+  ['a full disk', { status: { ...status, diskFreeBytes: 4 } }, [alert('disk')]],
+  [
+    'an expiring certificate',
+    { status: { ...status, certificateExpiresAt: now + hourMs } },
+    [alert('certificate')],
+  ],
+  [
+    'a monitored device',
+    { status: { ...status, devices: { ...status.devices, offlineWatched: 1 } } },
+    [alert('device-offline:d_1')],
+  ],
+  ['a lost node', cluster('online', 'online', 'unreachable'), [alert('node-unreachable', { node: 'n2' })]],
+  [
+    'a lost quorum',
+    cluster('online', 'unreachable'),
+    [
+      alert('quorum', { node: 'n0' }),
+      alert('unfit', { node: 'n0' }),
+      alert('node-unreachable', { node: 'n1' }),
+    ],
+  ],
+  [
+    'a lost site',
+    { nodes: [node('pier', 'edge', 'unreachable')] },
+    [alert('site-disconnected', { node: 'pier' })],
+  ],
+])('%s is one problem, before and after the nodes raise their alerts', (_name, change, alerts) => {
+  const [found] = problems(change)
+  expect(verdict(change).title).toMatch(/^1 problem needs/)
+  const level = alerts[0]?.level === 'alert' ? 'alert' : found?.level
+  expect(problems(change, alerts)).toMatchObject([{ message: alerts[0]?.message, level }])
 })
 
-test('an overdue alarm leads the verdict, and a channel that rings nobody is a warning', () => {
-  const overdue = tilesOf({ alarms: { ...alarms, overdue: list(1) } })
-  expect(verdictOf(overdue, [{ level: 'alert', code: 'disk' }], 1)).toMatchObject({
-    look: 'danger',
-    title: '1 alarm is overdue',
-  })
-  expect(tile('reach')).toMatchObject({ value: '3 of 9', condition: 'ok' })
-  expect(verdictOf(tilesOf({ alarms: { ...alarms, silentChannels: list(1) } }), []).look).toBe('warning')
-  expect(verdictOf(tilesOf({ alarms: undefined }), []).look).toBe('warning')
+test('different problems stay apart', () => {
+  const change = { status: { ...status, diskFreeBytes: 15 }, backups: { ...backups, lastCopy: null } }
+  const alerts = [alert('disk', { node: 'two' }), alert('backup')]
+  expect(problems(change, alerts).map(({ code, nodes }) => [code, ...nodes])).toEqual([
+    ['disk', 'two'],
+    ['backup', 'one'],
+    ['backup-copy-overdue'],
+    ['disk', 'one'],
+  ])
 })
 
-test('an unanswered question is not green', () => {
-  expect(verdictOf(tilesOf({ backups: undefined }), [])).toMatchObject({
-    look: 'warning',
-    text: 'Check: Last backup.',
-  })
+test('equal alerts of several nodes, and a summary with its subjects, are one problem each', () => {
+  const alerts = [
+    alert('clock'),
+    alert('clock', { node: 'two' }),
+    alert('duty-unreachable:crew'),
+    alert('duty-unreachable:crew:p_1', grave),
+  ]
+  expect(
+    problemsOf(alerts, [{ level: 'info', code: 'clock', node: 'one', message: 'behind' }]),
+  ).toMatchObject([
+    { code: 'duty-unreachable:crew', level: 'alert' },
+    { code: 'clock', nodes: ['one', 'two'], level: 'warning' },
+  ])
 })
+
+test('an overdue alarm leads the verdict, and stands for one alert of its channel', () => {
+  expect(verdictOf(tilesOf(), [{ level: 'alert' }], 1)).toMatchObject({ title: '1 alarm is overdue' })
+  const alerts = ['pumps:1', 'pumps:2', 'gate:3'].map((suffix) => alert(`alarm-unanswered:${suffix}`))
+  const left = problemsOf(alerts, [], [{ channel: { id: 'c_1', name: 'pumps' } }, { channel: null }])
+  expect(left.map(({ code }) => code)).toEqual(['alarm-unanswered:pumps:2', 'alarm-unanswered:gate:3'])
+})
+
+test('a channel that rings nobody and a damaged backup are warnings, but an interrupted test is not', () => {
+  expect(tile('reach')).toMatchObject({ value: '3 of 9', findings: [] })
+  expect(verdict({ alarms: { ...alarms, silentChannels: list(1) } }).look).toBe('warning')
+  expect(verdict({ backups: { ...backups, failedTest: { fault: 'damaged' } } }).look).toBe('warning')
+  expect(verdict({ backups: { ...backups, failedTest: { fault: 'interrupted' } } }).look).toBe('success')
+})
+
+test('an unanswered question is not green', () =>
+  expect(verdict({ backups: undefined })).toMatchObject({
+    look: 'warning',
+    text: 'Not available: Last backup.',
+  }))
 
 test('a lost node is a warning, a lost quorum is grave, and a disconnected site is named', () => {
-  const cluster = (...states: string[]) => ({
-    nodes: states.map((state, n) => node(`n${n}`, 'member', state)),
-  })
-  expect(tile('nodes', cluster('online', 'online', 'unreachable'))).toMatchObject({
-    value: '2 of 3 online',
-    detail: 'Not online: n2',
-    condition: 'warning',
-  })
-  expect(verdictOf(tilesOf(cluster('online', 'unreachable', 'unreachable')), []).look).toBe('danger')
-  expect(tile('sites', { nodes: [node('pier', 'edge', 'unreachable')] })).toMatchObject({
-    detail: 'Link down: pier',
-    condition: 'warning',
-  })
-})
-
-test('a full disk, an expiring certificate and a monitored device need attention', () => {
-  const troubled = {
-    ...status,
-    diskFreeBytes: 4,
-    certificateExpiresAt: now + 24 * hourMs,
-    devices: { ...status.devices, offlineWatched: 1 },
-  }
-  expect(tilesOf({ status: troubled }).map(({ condition }) => condition)).toEqual([
-    'ok',
-    'ok',
-    'ok',
-    'ok',
-    'ok',
-    'danger',
-    'warning',
-    'warning',
-  ])
+  const oneLost = cluster('online', 'online', 'unreachable')
+  expect(tile('nodes', oneLost)).toMatchObject({ value: '2 of 3 online', detail: 'Not online: n2' })
+  expect(verdict(oneLost).look).toBe('warning')
+  expect(verdict(cluster('online', 'unreachable', 'unreachable')).look).toBe('danger')
+  expect(tile('sites', { nodes: [node('pier', 'edge', 'unreachable')] })?.detail).toBe('Link down: pier')
 })
 
 test('regression: without a backup, the time of the last one is "Never"', () =>

@@ -1,28 +1,29 @@
 /** The tiles of the status board, derived from what the nodes report. */
 import type { AlarmHealthView } from '@holdfast/api/contract/alarm-health'
+import { backupFaults } from '@holdfast/api/contract/backup-test'
 import type { BackupSchedule, BackupStatus } from '@holdfast/api/contract/backups'
 import type { StatusView } from '@holdfast/api/contract/overview'
 import { plural, t } from '@lingui/core/macro'
 import { formatAge, formatBytes, formatDate, formatNumber } from '../../../lib/format.ts'
+import { backupTestHelp, pagerHelp } from '../../../lib/help.ts'
 import { paths } from '../../../lib/paths.ts'
 import type { NodeRow } from '../../cluster/node/use-nodes.ts'
-
-/** `unknown`: the node has not answered, which is not evidence of health. */
-export type Condition = 'ok' | 'unknown' | 'warning' | 'danger'
+import type { Finding } from './problems.ts'
 
 export interface Tile {
   key: string
   title: string
   value: string
   detail: string
-  condition: Condition
+  /** The problems that the reading shows. Null: the node has not answered, which is not evidence of health. */
+  findings: Finding[] | null
   path: string
   /** The permission that the page at `path` needs. */
   action: string
 }
 
-type Reading = Pick<Tile, 'value' | 'detail' | 'condition'>
-type Backups = Pick<BackupStatus, 'settings' | 'last' | 'lastCopy'>
+type Reading = Pick<Tile, 'value' | 'detail' | 'findings'>
+type Backups = Pick<BackupStatus, 'settings' | 'last' | 'lastCopy' | 'failedTest'>
 
 export interface BoardFacts {
   status: Pick<
@@ -42,7 +43,9 @@ const diskDangerShare = 0.95
 const certificateWarningMs = 14 * 24 * hourMs
 const namesShown = 3
 
-const unknown: Reading = { value: '–', detail: t`Not available`, condition: 'unknown' }
+const unknown: Reading = { value: '–', detail: t`Not available`, findings: null }
+
+const warning = (code: string, message: string): Finding => ({ level: 'warning', code, message })
 
 function namesOf(nodes: NodeRow[]): string {
   const names = nodes.slice(0, namesShown).map(({ name }) => name)
@@ -55,18 +58,26 @@ function nodesReading(nodes: NodeRow[]): Reading {
   return {
     value: t`${up} of ${total} online`,
     detail: down.length > 0 ? t`Not online: ${{ names: namesOf(down) }}` : namesOf(nodes),
-    condition: down.length === 0 ? 'ok' : up > total / 2 ? 'warning' : 'danger',
+    findings: down.map(({ name }) => ({
+      level: up > total / 2 ? 'warning' : 'alert',
+      code: 'node-unreachable',
+      node: name,
+      message: t`The node ${name} is not online.`,
+    })),
   }
 }
 
 function sitesReading(sites: NodeRow[]): Reading {
-  if (sites.length === 0) return { value: t`None`, detail: t`No edge nodes or relays`, condition: 'ok' }
+  if (sites.length === 0) return { value: t`None`, detail: t`No edge nodes or relays`, findings: [] }
   const down = sites.filter(({ state }) => state !== 'online')
   const [up, total] = [sites.length - down.length, sites.length]
   return {
     value: t`${up} of ${total} connected`,
     detail: down.length > 0 ? t`Link down: ${{ names: namesOf(down) }}` : namesOf(sites),
-    condition: down.length === 0 ? 'ok' : 'warning',
+    findings: down.map(({ name }) => ({
+      ...warning('site-disconnected', t`The link to ${name} is down.`),
+      node: name,
+    })),
   }
 }
 
@@ -75,56 +86,87 @@ const overdueMs = (schedule: BackupSchedule): number =>
   2 * Math.max(24, schedule.kind === 'hours' ? schedule.every : 24) * hourMs
 
 /** The data is protected only by a recent backup that is not on the machine that it was taken from. */
-function backupReading({ settings, last, lastCopy }: Backups, now: number): Reading {
+function backupReading({ settings, last, lastCopy, failedTest }: Backups, now: number): Reading {
   const newestAt = Math.max(0, ...last.map(({ at }) => at))
   if (newestAt === 0) {
-    const detail = settings.recipient === null ? t`No backup key yet` : t`No backup has been created`
-    return { value: t`Never`, detail, condition: 'warning' }
+    const [detail, message] =
+      settings.recipient === null
+        ? [t`No backup key yet`, t`The facility has no backup. Create a backup key to start daily backups.`]
+        : [t`No backup has been created`, t`The facility has no backup. Create one now.`]
+    return { value: t`Never`, detail, findings: [warning('backup-missing', message)] }
   }
-  const value = formatAge(newestAt, now)
-  if (lastCopy === null) return { value, detail: t`No copy off this machine`, condition: 'warning' }
-  if (now - lastCopy.at > overdueMs(settings.schedule)) {
-    const detail = t`Newest copy off this machine: ${{ date: formatDate(lastCopy.at) }}`
-    return { value, detail, condition: 'warning' }
-  }
-  const { location } = lastCopy
-  return { value, detail: t`Copy: ${location}`, condition: 'ok' }
+  const findings: Finding[] = []
+  // A test that the node could not complete says nothing about the backup.
+  if (backupFaults.some((fault) => fault === failedTest?.fault))
+    findings.push({ ...warning('backup-test', t`The last backup test failed.`), help: backupTestHelp })
+  const isRecent = lastCopy !== null && now - lastCopy.at <= overdueMs(settings.schedule)
+  if (!isRecent)
+    findings.push(
+      warning(
+        'backup-copy-overdue',
+        t`No recent backup is stored off this machine. A disk failure or fire could destroy all messages.`,
+      ),
+    )
+  const detail =
+    lastCopy === null
+      ? t`No copy off this machine`
+      : isRecent
+        ? t`Copy: ${{ location: lastCopy.location }}`
+        : t`Newest copy off this machine: ${{ date: formatDate(lastCopy.at) }}`
+  return { value: formatAge(newestAt, now), detail, findings }
 }
 
 function diskReading({ diskFreeBytes, diskTotalBytes, nodeName }: BoardFacts['status']): Reading {
   if (diskTotalBytes === 0) return unknown
   const share = 1 - diskFreeBytes / diskTotalBytes
+  const percent = Math.round(share * 100)
+  const finding: Finding = {
+    level: share >= diskDangerShare ? 'alert' : 'warning',
+    code: 'disk',
+    node: nodeName,
+    message: t`The disk is ${percent} % full. Free some space, or enlarge the disk.`,
+  }
   return {
     value: t`${{ free: formatBytes(diskFreeBytes) }} free`,
-    detail: t`${{ percent: Math.round(share * 100) }} % of ${{ total: formatBytes(diskTotalBytes) }} used on ${nodeName}`,
-    condition: share >= diskDangerShare ? 'danger' : share >= diskWarningShare ? 'warning' : 'ok',
+    detail: t`${percent} % of ${{ total: formatBytes(diskTotalBytes) }} used on ${nodeName}`,
+    findings: share >= diskWarningShare ? [finding] : [],
   }
 }
 
-function certificateReading(expiresAt: number, now: number): Reading {
+function certificateReading(status: BoardFacts['status'], now: number): Reading {
+  const { certificateExpiresAt: expiresAt, nodeName: node } = status
   const date = formatDate(expiresAt)
-  if (expiresAt <= now) return { value: t`Expired`, detail: t`Since ${date}`, condition: 'danger' }
-  return expiresAt - now < certificateWarningMs
-    ? { value: t`Expires soon`, detail: t`Not renewed; valid until ${date}`, condition: 'warning' }
-    : { value: t`Valid`, detail: t`Until ${date}; renews automatically`, condition: 'ok' }
+  const found = (level: Finding['level'], message: string) => [{ level, code: 'certificate', node, message }]
+  if (expiresAt <= now)
+    return {
+      value: t`Expired`,
+      detail: t`Since ${date}`,
+      findings: found('alert', t`The node’s certificate has expired.`),
+    }
+  if (expiresAt - now < certificateWarningMs)
+    return {
+      value: t`Expires soon`,
+      detail: t`Not renewed; valid until ${date}`,
+      findings: found('warning', t`The node’s certificate was not renewed, and expires soon.`),
+    }
+  return { value: t`Valid`, detail: t`Until ${date}; renews automatically`, findings: [] }
 }
 
 /** A switched-off laptop is normal. Only devices with an offline alert count as trouble. */
 function devicesReading({ approved, offline, offlineWatched = 0 }: StatusView['devices']): Reading {
   if (offline === undefined) return unknown
+  const message = plural(offlineWatched, {
+    one: '# monitored device is offline.',
+    other: '# monitored devices are offline.',
+  })
   return {
     value: t`${{ count: formatNumber(offline) }} offline`,
-    detail:
-      offlineWatched > 0
-        ? plural(offlineWatched, {
-            one: '# monitored device is offline',
-            other: '# monitored devices are offline',
-          })
-        : plural(approved, { one: '# approved device', other: '# approved devices' }),
-    condition: offlineWatched > 0 ? 'warning' : 'ok',
+    detail: plural(approved, { one: '# approved device', other: '# approved devices' }),
+    findings: offlineWatched > 0 ? [warning('device-offline', message)] : [],
   }
 }
 
+/** Overdue alarms are no finding, because they lead the page with a list of their own. */
 function alarmsReading({ open, taken = 0, overdue }: AlarmHealthView): Reading {
   return {
     value: overdue.total === 0 ? t`None overdue` : t`${{ count: formatNumber(overdue.total) }} overdue`,
@@ -132,25 +174,37 @@ function alarmsReading({ open, taken = 0, overdue }: AlarmHealthView): Reading {
       plural(open, { one: '# open alarm', other: '# open alarms' }),
       ...(taken > 0 ? [plural(taken, { one: '# taken fault', other: '# taken faults' })] : []),
     ].join(' · '),
-    condition: overdue.total === 0 ? 'ok' : 'danger',
+    findings: [],
   }
 }
 
 /** People off duty are normal. Only an alarm channel that rings nobody counts as trouble. */
-function reachReading({
-  recipients,
-  unreachable,
-  silentChannels: { total: silent },
-}: AlarmHealthView): Reading {
-  if (recipients + silent === 0)
-    return { value: '–', detail: t`No channel is set up for alarms`, condition: 'ok' }
+function reachReading({ recipients, unreachable, silentChannels }: AlarmHealthView): Reading {
+  if (recipients + silentChannels.total === 0)
+    return { value: '–', detail: t`No channel is set up for alarms`, findings: [] }
+  const findings: Finding[] = silentChannels.rows.map(({ id, name, reachable }) => ({
+    ...warning(
+      'channel-silent',
+      reachable === 0 ? t`Nobody in #${name} can be rung now.` : t`Only you can be rung in #${name} now.`,
+    ),
+    remedy: { label: t`Add people`, path: paths.channels(id), action: 'channels.listAll' },
+  }))
+  const unnamed = silentChannels.total - findings.length
+  if (unnamed > 0)
+    findings.push({
+      ...warning(
+        'channel-silent',
+        plural(unnamed, {
+          one: 'Nobody can be rung in # alarm channel that is not listed here.',
+          other: 'Nobody can be rung in # alarm channels that are not listed here.',
+        }),
+      ),
+      remedy: { label: t`Review channels`, path: paths.channels(), action: 'channels.listAll' },
+    })
   return {
     value: t`${{ count: formatNumber(recipients - unreachable.total) }} of ${{ total: formatNumber(recipients) }}`,
-    detail:
-      silent > 0
-        ? plural(silent, { one: '# alarm channel is not covered', other: '# alarm channels are not covered' })
-        : t`Members of alarm channels`,
-    condition: silent > 0 ? 'warning' : 'ok',
+    detail: t`Members of alarm channels`,
+    findings: findings.map((finding) => ({ ...finding, help: pagerHelp })),
   }
 }
 
@@ -177,7 +231,7 @@ export function boardTiles({ status, alarms, nodes, backups, now }: BoardFacts):
       t`Certificate`,
       paths.settings('certificates'),
       'auth.me',
-      certificateReading(status.certificateExpiresAt, now),
+      certificateReading(status, now),
     ),
     tile(
       'devices',

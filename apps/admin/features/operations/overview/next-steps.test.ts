@@ -1,23 +1,11 @@
 import { expect, test } from 'vitest'
 import { nextSteps } from './next-steps.ts'
 
-const settings = {
-  recipient: null,
-  signed: false,
-  schedule: { kind: 'off' },
-  nodes: 'leader',
-  keep: 7,
-  stick: false,
-  files: true,
-  version: 0,
-} as const
-const made = { node: 'n_1', nodeName: 'one', at: 1 } as never
 const fresh = { people: 1, channels: 0, devices: { approved: 0, pending: 0 } }
 const done = { people: 9, channels: 3, devices: { approved: 4, pending: 0 } }
 const titles = (known: Partial<Parameters<typeof nextSteps>[0]>) =>
   nextSteps({
     status: done,
-    backups: undefined,
     may: () => true,
     marked: ['trust'],
     host: 'one.port.internal',
@@ -26,17 +14,8 @@ const titles = (known: Partial<Parameters<typeof nextSteps>[0]>) =>
   }).map(({ title }) => title)
 
 test('a new facility is told what it lacks, and one that lacks nothing is told nothing', () => {
-  expect(titles({ status: fresh, backups: { settings, last: [], lastCopy: null } })).toEqual([
-    'Create a backup key',
-    'Add people',
-    'Create a channel',
-  ])
-  const keyed = { ...settings, recipient: 'age1' }
-  expect(titles({ backups: { settings: keyed, last: [], lastCopy: null } })).toEqual([
-    'Create the first backup',
-    'Copy backups off this machine',
-  ])
-  expect(titles({ backups: { settings: keyed, last: [made], lastCopy: made } })).toEqual([])
+  expect(titles({ status: fresh })).toEqual(['Add people', 'Create a channel'])
+  expect(titles({})).toEqual([])
 })
 
 test('DNS is a step until the page is opened by name, and trusting the CA until it is marked as done', () => {

@@ -1,5 +1,4 @@
-/** What a facility still lacks, or somebody waits for: shown until it is done. */
-import type { BackupStatus } from '@holdfast/api/contract/backups'
+/** Set-up tasks and pending approvals, shown until they are done. A problem belongs in `problems.ts` instead. */
 import type { StatusView } from '@holdfast/api/contract/overview'
 import { plural, t } from '@lingui/core/macro'
 import { paths } from '../../../lib/paths.ts'
@@ -14,8 +13,6 @@ interface NextStep {
 
 interface Known {
   status: Pick<StatusView, 'people' | 'channels' | 'devices'>
-  /** Undefined for those who may not see it. */
-  backups: Pick<BackupStatus, 'settings' | 'last' | 'lastCopy'> | undefined
   may: (action: string) => boolean
   /** Keys of the steps that were marked as done. */
   marked: string[]
@@ -30,7 +27,7 @@ interface Known {
 
 /** Only steps that the signed-in person can take. */
 export function nextSteps(known: Known): NextStep[] {
-  const { status, backups, may, marked, host, pageHost, lacksSharedAddress = false } = known
+  const { status, may, marked, host, pageHost, lacksSharedAddress = false } = known
   const { people, channels, devices } = status
   const steps: (NextStep & { isOpen: boolean; action: string })[] = [
     {
@@ -42,27 +39,6 @@ export function nextSteps(known: Known): NextStep[] {
       ),
       text: t`Compare the approval code with the device’s user, then approve or reject the device.`,
       path: paths.devices(),
-    },
-    {
-      isOpen: backups !== undefined && backups.settings.recipient === null,
-      action: 'backups.setKey',
-      title: t`Create a backup key`,
-      text: t`Backups are encrypted with this key. Without it there are no backups, and a disk failure can destroy all data.`,
-      path: paths.backups(),
-    },
-    {
-      isOpen: backups !== undefined && backups.settings.recipient !== null && backups.last.length === 0,
-      action: 'backups.create',
-      title: t`Create the first backup`,
-      text: t`Do not wait for the schedule: until then, nothing can be restored.`,
-      path: paths.backups(),
-    },
-    {
-      isOpen: backups !== undefined && backups.settings.recipient !== null && backups.lastCopy === null,
-      action: 'backups.configure',
-      title: t`Copy backups off this machine`,
-      text: t`Choose a USB stick, a file server or another node. A backup on the same disk is lost with it.`,
-      path: paths.backups(),
     },
     {
       isOpen: lacksSharedAddress,

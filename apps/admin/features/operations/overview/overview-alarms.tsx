@@ -73,9 +73,8 @@ export function OverdueAlarms({ overdue }: Pick<AlarmHealthView, 'overdue'>) {
   )
 }
 
-export function UnreachablePeople({ health: { unreachable, silentChannels } }: { health: AlarmHealthView }) {
-  const may = useAllowed()
-  if (unreachable.total + silentChannels.total === 0) return null
+export function UnreachablePeople({ unreachable }: Pick<AlarmHealthView, 'unreachable'>) {
+  if (unreachable.total === 0) return null
   return (
     <Card isCompact>
       <CardTitle component="h2">{t`People who cannot be rung`}</CardTitle>
@@ -84,18 +83,6 @@ export function UnreachablePeople({ health: { unreachable, silentChannels } }: {
           {t`Ringing needs a connected pager, or an open chat that can play sound.`}{' '}
           <HelpLink section={pagerHelp}>{t`Set up a pager`}</HelpLink>
         </p>
-        <Rows label={t`Channels`} total={silentChannels.total}>
-          {silentChannels.rows.map(({ id, name, reachable }) => (
-            <li key={id}>
-              <strong>
-                {reachable === 0
-                  ? t`Nobody in #${name} can be rung now.`
-                  : t`Only you can be rung in #${name} now.`}
-              </strong>
-              {may('channels.listAll') && <Link href={paths.channels(id)}>{t`Add people`}</Link>}
-            </li>
-          ))}
-        </Rows>
         <Rows label={t`People who cannot be rung`} total={unreachable.total}>
           {unreachable.rows.map(({ id, displayName, hasPager }) => (
             <li key={id}>

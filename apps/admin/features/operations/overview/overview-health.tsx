@@ -1,44 +1,51 @@
 'use client'
 
-import type { Alert as NodeAlert } from '@holdfast/api/contract/overview'
+import { isFacilityAlert } from '@holdfast/api/contract/alerts'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, AlertGroup, Card, CardBody, Flex, FlexItem, Icon, Title } from '@patternfly/react-core'
+import {
+  Alert,
+  AlertGroup,
+  Button,
+  Card,
+  CardBody,
+  Flex,
+  FlexItem,
+  Icon,
+  Title,
+} from '@patternfly/react-core'
 import { CheckCircleIcon } from '@patternfly/react-icons/dist/esm/icons/check-circle-icon'
 import { ExclamationCircleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-circle-icon'
 import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
-import type { ReactNode } from 'react'
+import { type ReactNode, useState } from 'react'
 import { Link } from '../../../components/link.tsx'
 import { HelpLink } from '../../../components/page/help-link.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
-import { clockOffsetMs } from '../../../lib/clock.ts'
-import { formatDuration } from '../../../lib/format.ts'
-import { alertHelp, alertTable } from '../../../lib/help.ts'
 import { paths } from '../../../lib/paths.ts'
 import { RenderedText } from '../../../live/use-node-text.ts'
+import { useAllowed, useSession } from '../../../session/use-session.ts'
+import { manualSectionOf, remedyOf } from '../alerts/remedy.ts'
+import type { Problem } from './problems.ts'
 import type { Verdict } from './verdict.ts'
 
 interface OverviewHealthProps {
   verdict: Verdict
-  /** `node` is set for the alerts of other nodes. */
-  alerts: (NodeAlert & { node?: string })[]
+  problems: Problem[]
   isStale: boolean
   lastAt: number | null
-  /** Shown between the headline and the alerts. */
+  /** Shown between the headline and the problems. */
   children: ReactNode
 }
 
-/** A clock further off than this makes times in messages and logs misleading. */
-const tolerableOffsetMs = 60_000
 const variants = { alert: 'danger', warning: 'warning', info: 'info' } as const
 const icons = { success: CheckCircleIcon, warning: ExclamationTriangleIcon, danger: ExclamationCircleIcon }
 /** More would push the tiles out of view. */
-const alertsShown = 3
+const problemsShown = 3
 
-/** The headline of the status board, then the most severe open alerts. */
-export function OverviewHealth({ verdict, alerts, isStale, lastAt, children }: OverviewHealthProps) {
-  const offset = clockOffsetMs()
-  const difference = formatDuration(Math.abs(offset))
+/** The headline of the status board, then the most severe problems. */
+export function OverviewHealth({ verdict, problems, isStale, lastAt, children }: OverviewHealthProps) {
+  const [isExpanded, setIsExpanded] = useState(false)
+  const shown = isExpanded ? problems : problems.slice(0, problemsShown)
   const isSilent = isStale || lastAt === null
   const look = isSilent ? 'warning' : verdict.look
   const StateIcon = icons[look]
@@ -65,51 +72,46 @@ export function OverviewHealth({ verdict, alerts, isStale, lastAt, children }: O
           </FlexItem>
         </Flex>
         {children}
-        {(alerts.length > 0 || Math.abs(offset) > tolerableOffsetMs) && (
-          <AlertGroup className="hf-gap-above" aria-label={t`Alerts`}>
-            {alerts.slice(0, alertsShown).map((alert) => (
-              <Alert
-                key={`${alert.node} ${alert.code}`}
-                variant={variants[alert.level]}
-                isInline
-                component="h3"
-                title={<RenderedText text={alert.text ?? alert.message} />}
-              >
-                <span className="hf-subtle">
-                  <Trans>
-                    Raised <RelativeTime at={alert.since} />
-                  </Trans>{' '}
-                  · {alert.node === undefined ? alert.code : `${alert.node} · ${alert.code}`}
-                </span>{' '}
-                <HelpLink section={alertHelp[alert.code.split(':')[0] ?? ''] ?? alertTable}>
-                  <Trans>How to fix this</Trans>
-                </HelpLink>
-              </Alert>
+        {problems.length > 0 && (
+          <AlertGroup className="hf-gap-above" aria-label={t`Problems`}>
+            {shown.map((problem) => (
+              <ProblemRow key={`${problem.code} ${problem.message}`} problem={problem} />
             ))}
-            {Math.abs(offset) > tolerableOffsetMs && (
-              <Alert
-                variant="info"
-                isInline
-                component="h3"
-                title={
-                  offset > 0
-                    ? t`This computer’s clock is ${difference} behind the node’s`
-                    : t`This computer’s clock is ${difference} ahead of the node’s`
-                }
-              >
-                <Trans>
-                  Relative times on these pages use the node’s clock. Correct whichever clock is wrong.
-                </Trans>
-              </Alert>
-            )}
           </AlertGroup>
         )}
-        {alerts.length > alertsShown && (
+        {problems.length > problemsShown && (
           <p className="hf-gap-above">
-            <Link href={paths.alerts()}>{t`Show all ${{ count: alerts.length }} alerts`}</Link>
+            <Button variant="link" isInline onClick={() => setIsExpanded(!isExpanded)}>
+              {isExpanded ? t`Show fewer` : t`Show all ${{ count: problems.length }} problems`}
+            </Button>
           </p>
         )}
       </CardBody>
     </Card>
+  )
+}
+
+function ProblemRow({ problem }: { problem: Problem }) {
+  const { level, code, text, message, since, nodes, remedy, help } = problem
+  const may = useAllowed()
+  const { role } = useSession()
+  const page = remedy ? may(remedy.action) && remedy : remedyOf({ code, node: nodes[0] ?? '' }, role)
+  return (
+    <Alert variant={variants[level]} isInline component="h3" title={<RenderedText text={text ?? message} />}>
+      <Flex columnGap={{ default: 'columnGapMd' }} rowGap={{ default: 'rowGapNone' }}>
+        {page && page.path !== paths.overview() && <Link href={page.path}>{page.label}</Link>}
+        <HelpLink section={help ?? manualSectionOf(problem)}>
+          <Trans>How to fix this</Trans>
+        </HelpLink>
+        {nodes.length > 0 && !isFacilityAlert(code) && <span className="hf-subtle">{nodes.join(', ')}</span>}
+        {since !== undefined && (
+          <span className="hf-subtle">
+            <Trans>
+              Raised <RelativeTime at={since} />
+            </Trans>
+          </span>
+        )}
+      </Flex>
+    </Alert>
   )
 }

@@ -1,6 +1,5 @@
 'use client'
 
-import type { BackupStatus } from '@holdfast/api/contract/backups'
 import type { StatusView } from '@holdfast/api/contract/overview'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -27,13 +26,7 @@ function useMarkedSteps(): [string[], (key: string) => void] {
 }
 
 /** The open tasks of the signed-in person; nothing when there are none. */
-export function OverviewNextSteps({
-  status,
-  backups,
-}: {
-  status: StatusView
-  backups: BackupStatus | undefined
-}) {
+export function OverviewNextSteps({ status }: { status: StatusView }) {
   const may = useAllowed()
   const [marked, mark] = useMarkedSteps()
   const { host = null, isSiteName = false } = useQuery(trpc.setup.state.queryOptions()).data ?? {}
@@ -41,7 +34,7 @@ export function OverviewNextSteps({
   const shared = useQuery(trpc.sharedAddress.get.queryOptions(undefined, { enabled })).data
   const pageHost = window.location.hostname
   const lacksSharedAddress = shared?.address === null
-  const steps = nextSteps({ status, backups, may, marked, host, pageHost, isSiteName, lacksSharedAddress })
+  const steps = nextSteps({ status, may, marked, host, pageHost, isSiteName, lacksSharedAddress })
   if (steps.length === 0) return null
   return (
     <Card isCompact>

@@ -9,6 +9,7 @@ import { useNow } from '../../../components/hooks/use-now.ts'
 import { PageHeader } from '../../../components/page/page-header.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { trpc } from '../../../lib/api.ts'
+import { clockOffsetMs } from '../../../lib/clock.ts'
 import { polling } from '../../../lib/connection/polling.ts'
 import { formatDuration } from '../../../lib/format.ts'
 import { useNodes } from '../../cluster/node/use-nodes.ts'
@@ -18,13 +19,15 @@ import { OverviewFacility } from './overview-facility.tsx'
 import { OverviewHealth } from './overview-health.tsx'
 import { OverviewNextSteps } from './overview-next-steps.tsx'
 import { OverviewTiles } from './overview-tiles.tsx'
+import { type Finding, problemsOf } from './problems.ts'
 import { useOverview } from './use-overview.ts'
 import { verdictOf } from './verdict.ts'
 
 const alarmRefreshMs = 5000
-const severity = { alert: 0, warning: 1, info: 2 }
+/** A clock further off than this makes times in messages and logs misleading. */
+const tolerableOffsetMs = 60_000
 
-/** The status board of the facility: the verdict and open alerts, a tile per subject, and the next steps. */
+/** The status board of the facility: the verdict and the problems, a tile per subject, and the next steps. */
 export function OverviewPage() {
   const overview = useOverview()
   const { status, samples, lastAt, isStale, isResuming } = overview
@@ -40,14 +43,10 @@ export function OverviewPage() {
     !health.isFetched || backups.isPending || (nodes.rows === undefined && nodes.error === null)
 
   // This node's alerts arrive every second, and also without a quorum or a link to the core.
-  const own = [...cutLine(status), ...overview.alerts]
-  const all = listed.data?.alerts ?? []
-  const others = all.filter(({ node }) => node !== status?.nodeName)
-  const facilityWide = all.filter(
-    ({ node, code }) => node === status?.nodeName && !own.some((each) => each.code === code),
-  )
-  const alerts = [...own, ...facilityWide, ...others].toSorted(
-    (a, b) => severity[a.level] - severity[b.level],
+  const node = status?.nodeName ?? ''
+  const own = [...cutLine(status), ...overview.alerts].map((alert) => ({ ...alert, node }))
+  const others = (listed.data?.alerts ?? []).filter(
+    (alert) => alert.node !== node || !own.some(({ code }) => code === alert.code),
   )
   const tiles =
     status &&
@@ -58,6 +57,8 @@ export function OverviewPage() {
       alarms: health.isError ? undefined : health.data,
       now,
     })
+  const findings = [...(tiles ?? []).flatMap((tile) => tile.findings ?? []), ...clockFindings(node)]
+  const problems = problemsOf([...own, ...others], findings, overdue?.rows)
   return (
     <>
       <PageHeader
@@ -78,16 +79,16 @@ export function OverviewPage() {
           ) : (
             <>
               <OverviewHealth
-                verdict={verdictOf(tiles, alerts, overdue?.total)}
-                alerts={alerts}
+                verdict={verdictOf(tiles, problems, overdue?.total)}
+                problems={problems}
                 isStale={isStale}
                 lastAt={lastAt}
               >
                 {overdue && <OverdueAlarms overdue={overdue} />}
               </OverviewHealth>
               <OverviewTiles tiles={tiles} />
-              {health.data && <UnreachablePeople health={health.data} />}
-              <OverviewNextSteps status={status} backups={backups.data} />
+              {health.data && <UnreachablePeople unreachable={health.data.unreachable} />}
+              <OverviewNextSteps status={status} />
               <OverviewFacility
                 status={status}
                 peopleOnline={(samples.at(-1) ?? status.sample).peopleOnline}
@@ -111,6 +112,17 @@ function cutLine(status: StatusView | undefined): Alert[] {
       other: 'The link to the core is down; # messages queued',
     })
   return [{ level: 'warning', code: 'line', message, since }]
+}
+
+function clockFindings(node: string): Finding[] {
+  const offset = clockOffsetMs()
+  if (Math.abs(offset) <= tolerableOffsetMs) return []
+  const difference = formatDuration(Math.abs(offset))
+  const message =
+    offset > 0
+      ? t`This computer’s clock is ${difference} behind the node’s. Correct whichever clock is wrong.`
+      : t`This computer’s clock is ${difference} ahead of the node’s. Correct whichever clock is wrong.`
+  return [{ level: 'info', code: 'clock', node, message }]
 }
 
 function Summary({ status }: { status: StatusView }) {

@@ -1,5 +1,5 @@
 /** How alerts relate to each other, so that each subject notifies by itself and an outage rings once. */
-import { baseCode } from '@holdfast/api/contract/alerts'
+import { baseCode, summaryCodeOf } from '@holdfast/api/contract/alerts'
 import type { OpenAlert } from './collector.ts'
 
 const outageCodes: ReadonlySet<string> = new Set([
@@ -15,10 +15,6 @@ const consequenceCodes: ReadonlySet<string> = new Set([
   'input-delayed',
   'slow',
 ])
-
-/** The code of the alert that lists this alert's subject among all others. Null: there is none. */
-const summaryCodeOf = (code: string): string | null =>
-  /^(input-unknown-sender|webhook-unknown-token|duty-unreachable:[^:]+):/.exec(code)?.[1] ?? null
 
 /** The alert, and its summary: a mute of either covers it. */
 export function withSummary(alert: OpenAlert): OpenAlert[] {
