@@ -70,6 +70,10 @@ test('what is new is signed, the checkpoint is kept, and an event is proved', as
   await page.getByRole('button', { name: 'Download checkpoint' }).click()
   const note = await readFile(await (await checkpointDownload).path(), 'utf8')
   expect(note).toMatch(/^holdfast\/[0-9a-f]{16}\/audit\n\d+\n/)
+  const choosing = page.waitForEvent('filechooser')
+  await page.getByRole('button', { name: 'Compare with a saved checkpoint…' }).click()
+  await (await choosing).setFiles(await (await checkpointDownload).path())
+  await expect(page.getByText('The log matches your saved checkpoint')).toBeVisible()
   await page
     .getByRole('row', { name: /Signed in/ })
     .first()

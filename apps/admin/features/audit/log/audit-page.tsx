@@ -1,6 +1,7 @@
 'use client'
 
 import type { AuditView } from '@holdfast/api/contract/audit'
+import { limits } from '@holdfast/api/contract/limits'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import {
@@ -28,7 +29,7 @@ import { PageHeader } from '../../../components/page/page-header.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { usePaging } from '../../../components/tables/table-pagination.tsx'
-import { trpc } from '../../../lib/api.ts'
+import { api, trpc } from '../../../lib/api.ts'
 import { formatDateTime, formatNumber } from '../../../lib/format.ts'
 import { useSelectedId } from '../../../lib/navigation/use-selected-id.ts'
 import { useAllowed } from '../../../session/use-session.ts'
@@ -106,7 +107,12 @@ export function AuditPage() {
       { enabled: Number.isSafeInteger(selectedSeq), staleTime: Number.POSITIVE_INFINITY },
     ),
   )
-  const verify = useMutation(trpc.audit.verify.mutationOptions())
+  const verify = useMutation({
+    mutationFn: async (saved: File | null) =>
+      saved === null
+        ? api.audit.verify.mutate()
+        : api.audit.verifyAgainst.mutate({ checkpoint: await saved.slice(0, limits.checkpointBytes).text() }),
+  })
   const change = (part: Partial<AuditFilters>) => {
     setFilters((now) => ({ ...now, ...part }))
     paging.reset()
@@ -135,7 +141,11 @@ export function AuditPage() {
         actions={
           <Flex gap={{ default: 'gapMd' }}>
             {may('audit.verify') && (
-              <BusyButton icon={<ShieldAltIcon />} isBusy={verify.isPending} onClick={() => verify.mutate()}>
+              <BusyButton
+                icon={<ShieldAltIcon />}
+                isBusy={verify.isPending}
+                onClick={() => verify.mutate(null)}
+              >
                 {verify.isPending ? t`Verifying…` : t`Verify log`}
               </BusyButton>
             )}
@@ -150,9 +160,9 @@ export function AuditPage() {
       <PageSection hasBodyWrapper={false}>
         <Stack hasGutter>
           {may('audit.checkpoint') && <CheckpointDisputes />}
-          <TamperDetection />
+          <TamperDetection onCompare={verify.mutate} />
           {may('auditForwarding.status') && <ForwardingSection />}
-          <FailureAlert error={verify.error} onRetry={() => verify.mutate()} />
+          <FailureAlert error={verify.error} onRetry={() => verify.mutate(verify.variables ?? null)} />
           {verify.data && <VerifyPanel verdict={verify.data} onClose={() => verify.reset()} />}
           {fault !== null && <Alert variant="warning" isInline isPlain title={fault} />}
           <DataTable
@@ -182,7 +192,7 @@ export function AuditPage() {
   )
 }
 
-function TamperDetection() {
+function TamperDetection({ onCompare }: { onCompare: (saved: File) => void }) {
   const may = useAllowed()
   const [isOpen, setIsOpen] = useState(false)
   return (
@@ -193,7 +203,7 @@ function TamperDetection() {
     >
       {isOpen && may('audit.checkpoint') && (
         <div className="hf-gap-below">
-          <CheckpointPanel />
+          <CheckpointPanel onCompare={onCompare} />
         </div>
       )}
       <Content component="p">

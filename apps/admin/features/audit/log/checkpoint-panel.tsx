@@ -32,6 +32,7 @@ import { queryClient, trpc } from '../../../lib/api.ts'
 import { downloadText } from '../../../lib/download.ts'
 import { formatDateTime } from '../../../lib/format.ts'
 import { useAllowed } from '../../../session/use-session.ts'
+import { useFilePicker } from '../../files/attachments/use-file-picker.tsx'
 
 /** Characters of the root that are shown; the whole gets copied. */
 const rootShown = 16
@@ -54,7 +55,8 @@ export function CheckpointDisputes() {
 }
 
 /** The newest signed checkpoint: which nodes vouch for it, and which do not. */
-export function CheckpointPanel() {
+export function CheckpointPanel({ onCompare }: { onCompare: (saved: File) => void }) {
+  const picker = useFilePicker(([file]) => file && onCompare(file), {})
   const may = useAllowed()
   const query = useCheckpoint()
   const take = useMutation(
@@ -71,6 +73,12 @@ export function CheckpointPanel() {
           <Trans>Download checkpoint</Trans>
         </Button>
       )}
+      {may('audit.verifyAgainst') && (
+        <Button variant="link" isInline onClick={picker.open}>
+          <Trans>Compare with a saved checkpoint…</Trans>
+        </Button>
+      )}
+      {picker.input}
       {may('audit.takeCheckpoint') && (
         <BusyButton variant="link" isInline isBusy={take.isPending} onClick={() => take.mutate()}>
           <Trans>Sign new events now</Trans>

@@ -29,6 +29,17 @@ export function VerifyPanel({ verdict, onClose }: { verdict: AuditVerdict; onClo
             { one: '# signed checkpoint matches the log.', other: '# signed checkpoints match the log.' },
           )}
         </p>
+        {verdict.against !== null && (
+          <p>
+            {plural(
+              { count: verdict.against.size },
+              {
+                one: 'The log matches your saved checkpoint, which covers # event.',
+                other: 'The log matches your saved checkpoint, which covers # events.',
+              },
+            )}
+          </p>
+        )}
         <p>
           <Trans>Hash of the latest event:</Trans>{' '}
           <CopyableText text={verdict.head} label={t`hash of the latest event`} isWrapped />
