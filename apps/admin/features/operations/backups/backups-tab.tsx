@@ -18,7 +18,7 @@ import { TestStatus } from './test-status.tsx'
 
 const progressMs = 500
 
-/** The backup key, the schedule, the target, and the backups of the node that serves this page. */
+/** This node's backups, the target, the schedule and the key. The backups come first, unless the key is still missing. */
 export function BackupsTab() {
   const may = useAllowed()
   const status = useQuery(
@@ -35,6 +35,21 @@ export function BackupsTab() {
       <Skeleton height="20rem" screenreaderText={t`Loading the backup status`} />
     )
   const hasKey = view.settings.recipient !== null
+  const files = (
+    <StackItem>
+      <Card>
+        <CardTitle component="h2">
+          <Trans>Backups on this node</Trans>
+          <p className="hf-subtle hf-lead">{t`Stored in ${{ folder: view.folder }}.`}</p>
+        </CardTitle>
+        <CardBody>
+          <OutsideNote status={view} />
+          <TestStatus status={view} />
+          <BackupFiles status={view} mayCreate={hasKey && may('backups.create')} />
+        </CardBody>
+      </Card>
+    </StackItem>
+  )
   return (
     <Stack hasGutter>
       {view.isDrill && (
@@ -49,16 +64,12 @@ export function BackupsTab() {
           </Alert>
         </StackItem>
       )}
-      <StackItem>
-        <Card className="hf-form-card">
-          <CardTitle component="h2">
-            <Trans>Backup key</Trans>
-          </CardTitle>
-          <CardBody>
-            <RecoveryKeyCard settings={view.settings} mayChange={may('backups.setKey')} />
-          </CardBody>
-        </Card>
-      </StackItem>
+      {hasKey && files}
+      {hasKey && may('backupTarget.status') && (
+        <StackItem>
+          <TargetCard isPaused={view.isDrill} />
+        </StackItem>
+      )}
       {hasKey && (
         <StackItem>
           <Card className="hf-form-card">
@@ -76,24 +87,17 @@ export function BackupsTab() {
           </Card>
         </StackItem>
       )}
-      {hasKey && may('backupTarget.status') && (
-        <StackItem>
-          <TargetCard isPaused={view.isDrill} />
-        </StackItem>
-      )}
       <StackItem>
-        <Card>
+        <Card className="hf-form-card">
           <CardTitle component="h2">
-            <Trans>Backups on this node</Trans>
-            <p className="hf-subtle hf-lead">{t`Stored in ${{ folder: view.folder }}.`}</p>
+            <Trans>Backup key</Trans>
           </CardTitle>
           <CardBody>
-            <OutsideNote status={view} />
-            <TestStatus status={view} />
-            <BackupFiles status={view} mayCreate={hasKey && may('backups.create')} />
+            <RecoveryKeyCard settings={view.settings} mayChange={may('backups.setKey')} />
           </CardBody>
         </Card>
       </StackItem>
+      {!hasKey && files}
     </Stack>
   )
 }
