@@ -20,7 +20,7 @@ import { RenderedText } from '../../../live/use-node-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { TestDialog } from './test-dialog.tsx'
 
-const columns: Column<BackupFile>[] = [
+const columnsOf = ({ failedTest }: BackupStatus): Column<BackupFile>[] => [
   {
     key: 'age',
     title: t`Age`,
@@ -33,9 +33,15 @@ const columns: Column<BackupFile>[] = [
     cell: (row) => row.file,
     sort: (row) => row.file,
     modifier: 'breakWord',
-    width: 40,
+    width: 30,
   },
-  { key: 'node', title: t`Node`, cell: (row) => row.nodeName, sort: (row) => row.nodeName },
+  {
+    key: 'node',
+    title: t`Node`,
+    cell: (row) => row.nodeName,
+    sort: (row) => row.nodeName,
+    modifier: 'nowrap',
+  },
   {
     key: 'size',
     title: t`Size`,
@@ -52,7 +58,8 @@ const columns: Column<BackupFile>[] = [
   {
     key: 'proven',
     title: t`Restore tested`,
-    cell: (row) => row.problem ?? <RelativeTime at={row.provenAt} />,
+    cell: (row) =>
+      row.problem ?? (row.file === failedTest?.file ? t`Failed` : <RelativeTime at={row.provenAt} />),
     sort: (row) => row.provenAt,
     modifier: 'breakWord',
   },
@@ -137,7 +144,7 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
         <DataTable
           label={t`Backups`}
           columns={[
-            ...columns,
+            ...columnsOf(status),
             ...(may('backups.test')
               ? [buttonColumn('test', t`Test`, setTested, Boolean(status.testing))]
               : []),
