@@ -4,8 +4,17 @@ import { expect, test } from 'vitest'
 import { alertTable } from '../lib/help.ts'
 import { anchorOf } from './anchor.ts'
 import { pages, repositoryRoot, targetOf } from './pages.ts'
+import { redirects } from './redirects.ts'
 
 const manual = pages()
+
+function isBroken(target: string): boolean {
+  const [page, anchor] = target.split('#')
+  const headings = [...(manual.get(`${page}.md`) ?? '').matchAll(/^#+ (.+)$/gm)].map(([, title = '']) =>
+    anchorOf(title),
+  )
+  return anchor === undefined ? headings.length === 0 : !headings.includes(anchor)
+}
 /** A string literal that names a page of the manual, with an optional anchor. */
 const manualSection = /['"`]((?:using|guides|concepts|operating|reference)\/[^'"`\s]+)['"`]/g
 
@@ -31,12 +40,16 @@ test('every help link of the UI leads to a page and heading that exist', () => {
     .flatMap((file) => [...readFileSync(join(repositoryRoot, file), 'utf8').matchAll(manualSection)])
     .map(([, target = '']) => target)
   expect(targets).toEqual(expect.arrayContaining([alertTable, 'operating/update-containers']))
-  const broken = targets.filter((target) => {
-    const [page, anchor] = target.split('#')
-    const headings = [...(manual.get(`${page}.md`) ?? '').matchAll(/^#+ (.+)$/gm)].map(([, title = '']) =>
-      anchorOf(title),
-    )
-    return anchor === undefined ? headings.length === 0 : !headings.includes(anchor)
-  })
-  expect(broken).toEqual([])
+  expect(targets.filter(isBroken)).toEqual([])
+})
+
+test('every page of a released manual exists or redirects to a page and heading that exist', () => {
+  const released = readFileSync(join(import.meta.dirname, 'released-pages.txt'), 'utf8').match(/.+/g) ?? []
+  expect(released.length).toBeGreaterThan(40)
+  expect(released.filter((page) => isBroken(page) && !(page in redirects))).toEqual([])
+  expect(Object.values(redirects).filter(isBroken)).toEqual([])
+})
+
+test('no redirect replaces a page that exists', () => {
+  expect(Object.keys(redirects).filter((page) => manual.has(`${page}.md`))).toEqual([])
 })
