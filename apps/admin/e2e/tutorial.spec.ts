@@ -1,4 +1,4 @@
-/** Runs the tutorial's own commands in a terminal. setup.spec.ts covers its first step. */
+/** Runs the commands of the command-line tour in a terminal. setup.spec.ts covers its first step. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs'
@@ -28,7 +28,7 @@ async function runInTerminal(folder: string, block = '') {
   return output
 }
 
-test("the tutorial's alarm rings, escalates and is acknowledged", async ({ page }, testInfo) => {
+test("the tour's alarm rings, escalates, and is acknowledged and cleared", async ({ page }, testInfo) => {
   await using node = await startNode()
   const folder = testInfo.outputPath('checkout')
   mkdirSync(folder)
@@ -36,10 +36,14 @@ test("the tutorial's alarm rings, escalates and is acknowledged", async ({ page 
   const blocks = [...tutorial.matchAll(/^```sh\n(.*?)^```/gms)].map(([, block = '']) =>
     block.replaceAll('https://localhost:7443', node.url).replaceAll('ingrid', owner.name),
   )
-  expect(blocks).toHaveLength(4)
-  const [login, prepare, raise, list] = blocks
+  expect(blocks).toHaveLength(7)
+  const [login, approve, prepare, raise, list, acknowledge, clear] = blocks
 
-  await runInTerminal(folder, login)
+  const [, device] =
+    /This device is awaiting approval \((\w+)\)/.exec(await runInTerminal(folder, login)) ?? []
+  expect(await runInTerminal(folder, approve?.replace('ID', `${device}`))).toContain(
+    'The session is bound to the key of this device',
+  )
   await runInTerminal(folder, prepare)
   await page.addInitScript(countTones)
   await signIn(page.context(), node)
@@ -47,14 +51,18 @@ test("the tutorial's alarm rings, escalates and is acknowledged", async ({ page 
   await page.getByRole('link', { name: 'Messages' }).click()
   await page.getByRole('button', { name: 'supervisors' }).click()
 
-  expect(await runInTerminal(folder, raise)).toContain('"ok":true')
+  expect(await runInTerminal(folder, raise)).toMatch(/"seq":2,.*"ok":true/)
   const banner = page.getByRole('alert').filter({ hasText: /to acknowledge/ })
   await expect(banner).toContainText('1 alarm to acknowledge')
   await expect.poll(() => playedTones(page)).toBeGreaterThan(0)
   const copy = message(page, 'Pump 3 is hot')
   await expect(copy).toContainText('Holdfast alarms', { timeout: 60_000 })
+  await expect(banner).toContainText(/1 alarm to acknowledge.*Escalated to you/)
+  expect(await runInTerminal(folder, list)).toMatch(/^supervisors .*^pumps /ms)
 
-  await copy.getByRole('button', { name: 'Acknowledge', exact: true }).click()
+  expect(await runInTerminal(folder, acknowledge)).toContain('taken by')
   await expect(banner).toBeHidden()
-  expect(await runInTerminal(folder, list)).toContain(owner.displayName)
+  expect(await runInTerminal(folder, clear)).toMatch(
+    /There are no active faults.*escalated.*acknowledged.*ended/s,
+  )
 })
