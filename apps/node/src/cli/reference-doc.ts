@@ -24,7 +24,7 @@ messaging and administration. In a source checkout, run \`bin/holdfast\`.
   \`PROFILE.key\` contains the device key. Only their owner can read these files. A profile trusts only its own CA.
 - **Passwords** are read from a file, from standard input (\`-\`) or at a prompt. They are never passed as arguments, which other users of the machine can read.
 - **Colours** are used only on a terminal; \`NO_COLOR\` turns them off. \`HOLDFAST_DEBUG=1\` adds a stack trace to errors.
-- **Durations, dates and time zones** have [1 syntax](time-values.md) in all commands.
+- **Durations, dates and time zones** have [the same syntax](time-values.md) in all commands.
 - Specify a **channel** by name or id, or use \`@name\` for a direct conversation, and \`@ann,@bo\` for one of up to 8 people. Specify a **person** by login name or id.
 `
 

@@ -33,7 +33,7 @@ export const rates = {
     of: 'person',
     burst: 1000,
     perSecond: 200,
-    unit: 'frames; each 16 KB received or delivered to channel members counts as 1 more',
+    unit: 'frames; each 16 KB received or delivered to channel members counts as one more',
     why: 'The burst covers the queue of a phone that was offline for a day. The rate is far above typing speed.',
   },
   steps: {
@@ -68,7 +68,7 @@ export const rates = {
     of: 'person',
     burst: 1000,
     perSecond: 50,
-    unit: 'API calls; each 16 KB of response counts as 1 more',
+    unit: 'API calls; each 16 KB of response counts as one more',
     why: 'A UI page needs about 12 calls. A script can sustain 50 per second.',
   },
   alarms: {
@@ -156,7 +156,7 @@ export const shares = {
     of: 'address',
     atOnce: 16,
     unit: 'frames on one connection before authentication',
-    why: 'Authentication needs 1 frame.',
+    why: 'Authentication needs one frame.',
   },
   allReceivedBytes: {
     of: 'everybody',

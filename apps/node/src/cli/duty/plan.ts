@@ -39,7 +39,7 @@ interface PlanFlags extends RemoteFlags {
 const planHelp = `
 Examples:
   --template continental --crews crew-a,crew-b,crew-c,crew-d --starts-on 2027-01-04
-  --export > plan.csv                                            1 row per shift, and 1 column per day
+  --export > plan.csv                                            one row per shift, and one column per day
   --import plan.csv --dry-run                                    who is on duty before and after
   --shift "mon-fri 06:00-14:00 anna,bo"                          both hold the role together
   --shift "daily 22:00-06:00 cem,dora every 7d from 2027-01-04"  they take turns, cem first

@@ -38,7 +38,7 @@ export const silenceCommand = (): Command =>
     .addCommand(
       scopedCommand(
         'add',
-        'Silence a source, an alarm key, or 1 key of a source. Alarms that are still open at the end ring.',
+        'Silence a source, an alarm key, or one key of a source. Alarms that are still open at the end ring.',
       )
         .requiredOption('--for <duration>', 'such as 30m or 2h, up to 7d', duration(silenceLimits.durationMs))
         .requiredOption(...reasonOption)

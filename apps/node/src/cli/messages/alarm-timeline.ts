@@ -30,7 +30,7 @@ export const withTimeline = (command: Command): Command =>
     .option('--person <name>', 'timeline: leave out the rings and answers of everyone else')
     .addHelpText(
       'after',
-      `\n"${usage}" shows who was on duty, who was rung or skipped and why, and each answer.\nWith --json, it prints 1 event per line.`,
+      `\n"${usage}" shows who was on duty, who was rung or skipped and why, and each answer.\nWith --json, it prints one event per line.`,
     )
 
 /** @returns the alarm whose timeline the input asks for, or null */

@@ -27,7 +27,7 @@ export function securityCommand(): Command {
         .description('Show the recovery keys of TPM-encrypted disks. Requires the owner role.')
         .option('--node <name>', 'node name or id; default: all nodes')
         .option('--mark-saved', 'confirm that you store the keys, which clears their alerts')
-        .addHelpText('after', '\nWith --json, prints 1 array. Exits with 1 if a node does not answer.')
+        .addHelpText('after', '\nWith --json, prints one array. Exits with 1 if a node does not answer.')
         .action(diskKeys),
     )
     .addCommand(
