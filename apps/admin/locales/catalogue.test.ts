@@ -8,6 +8,7 @@ import { renderToStaticMarkup } from 'react-dom/server'
 import { describe, expect, test } from 'vitest'
 import { Trans, TranslationProvider } from '../components/trans.tsx'
 import { type Catalogue, languages, translations } from '../lib/text/languages.ts'
+import { unknownLabels } from '../manual/labels.ts'
 import { renderCatalogues } from './catalogue.ts'
 import { catalogueScripts, nodeMessages } from './compile.ts'
 import { extractMessages, nodeContext, readSource, uiFiles } from './extract.ts'
@@ -25,6 +26,13 @@ const source = extractMessages((path, tree) => hardCoded.set(path, hardCodedText
 test('the PO files and the manual match the code; `npm run docs` updates them', async () => {
   for (const [path, content] of await renderCatalogues(source))
     expect(readFileSync(path, 'utf8') === content, path).toBe(true)
+})
+
+test('the manual’s bold labels exist in the UI; manual/labels.ts lists the exceptions', () => {
+  const messages = Object.values(source).map(({ message = '' }) => message)
+  expect(unknownLabels(messages)).toEqual([])
+  const stale = new Map([['page.md', 'Open **Settings > No such section**. **Never do this.**']])
+  expect(unknownLabels(messages, stale)).toEqual(['page.md: No such section'])
 })
 
 describe.each(translations)('%s', async (language) => {
