@@ -24,7 +24,7 @@ export function BackupKeyField({ field }: { field: FormField<string> }) {
     <CustomField
       field={field}
       label={t`Backup key`}
-      help={t`Choose the file holdfast-recovery.key, or type or paste the key. It starts with AGE-SECRET-KEY-1.`}
+      help={t`Take the key from your recovery kit: choose the file holdfast-recovery.key, or type the printed key. It starts with AGE-SECRET-KEY-1.`}
       isRequired
     >
       {({ control, value, onChange }) => (

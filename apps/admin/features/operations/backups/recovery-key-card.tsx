@@ -119,13 +119,14 @@ function NewKeySheet({
     <div className="hf-kit">
       <Alert variant="warning" isInline title={t`This key is shown only once`}>
         <Trans>
-          Print it or save it to a USB stick. Keep 2 copies, away from the nodes. It cannot be shown again.
+          Print it or save it to a USB stick, and add it to your recovery kit. Keep a second copy in another
+          place, away from the nodes. It cannot be shown again.
         </Trans>
       </Alert>
       <section ref={printAlone} className="hf-kit-sheet" aria-label={t`Backup key`}>
         <div className="hf-print-only">
           <Title headingLevel="h2">
-            <Trans>Holdfast backup key</Trans>
+            <Trans>Holdfast recovery kit: backup key</Trans>
           </Title>
           <p>{facility}</p>
         </div>
