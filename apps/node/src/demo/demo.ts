@@ -14,7 +14,7 @@ import { DemoBackup, readBackupKey } from './backup.ts'
 import { DemoKeys } from './demo-keys.ts'
 import { guide, pagerOwners, people } from './facility.ts'
 import { electricians } from './history/duty-history.ts'
-import { deviceNames, fillDataFolder, upgradeDataFolder } from './history/fill.ts'
+import { deviceNames, fillDataFolder, forgetDowntime, upgradeDataFolder } from './history/fill.ts'
 import { Crowd } from './live/crowd.ts'
 import { Guide } from './live/guide.ts'
 import { SimulatedEquipment } from './live/simulated-equipment.ts'
@@ -86,7 +86,10 @@ export async function runDemo(options: DemoOptions): Promise<RunningDemo> {
 /** Leaves what is complete and to be kept; removes only what a demo made. */
 async function prepareFolder(dataDir: string, keep: boolean): Promise<DemoKeys> {
   const old = await DemoKeys.load(dataDir)
-  if (old?.complete && keep) return old
+  if (old?.complete && keep) {
+    await forgetDowntime(dataDir)
+    return old
+  }
   if (old === null && existsSync(dataDir) && (await readdir(dataDir)).length > 0)
     throw new HoldfastError(
       'conflict',

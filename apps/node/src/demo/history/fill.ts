@@ -11,6 +11,7 @@ import { version } from '../../platform/version.ts'
 import { workOffline } from '../../roles/offline.ts'
 import { Files } from '../../services/files/files.ts'
 import { SetupService } from '../../services/identity/auth/setup.ts'
+import { forgetUptime } from '../../services/operations/alerts/downtime.ts'
 import { NodeSettingsFile } from '../../services/operations/settings/node-settings.ts'
 import type { PublicJwk } from '../../trust/dpop.ts'
 import type { DemoKeys } from '../demo-keys.ts'
@@ -109,6 +110,17 @@ export async function upgradeDataFolder(
     }),
   )
   await keys.markComplete(secrets)
+}
+
+/** The equipment stops with the demo, so a kept folder has missed no alarm and needs no alert about its downtime. */
+export async function forgetDowntime(dataDir: string): Promise<void> {
+  const clock = systemClock
+  const folder = await openDataFolder({ dataDir, facility: facilityName, nodeName, publicNames: [], clock })
+  try {
+    forgetUptime(new NodeValues(folder.nodeDb, clock))
+  } finally {
+    folder.close()
+  }
 }
 
 async function withFiles(core: Authority, work: (files: Files) => Promise<void>): Promise<void> {

@@ -29,6 +29,9 @@ const lastSeenSchema = z.object({
 })
 type LastSeen = z.infer<typeof lastSeenSchema>
 
+/** The node then reports no downtime at its next start. */
+export const forgetUptime = (values: Pick<NodeValues, 'forget'>): void => values.forget(valueKey)
+
 export interface DowntimeOptions {
   values: Pick<NodeValues, 'read' | 'note'>
   incidents: Pick<Incidents, 'report' | 'clear'>
