@@ -7,6 +7,7 @@ import { ToastProvider } from '../components/notice/toasts.tsx'
 import { TranslationProvider } from '../components/trans.tsx'
 import { queryClient } from '../lib/api.ts'
 import { keepFocus } from '../lib/keep-focus.ts'
+import { cycleRegions } from '../lib/regions.ts'
 import { followSession } from '../live/offline/offline-session.ts'
 import { LanguageBoundary } from './language-boundary.tsx'
 
@@ -16,6 +17,7 @@ export function Providers({ children }: { children: ReactNode }) {
   useIsDark()
   useEffect(followSession, [])
   useEffect(keepFocus, [])
+  useEffect(cycleRegions, [])
   return (
     <TranslationProvider>
       <QueryClientProvider client={queryClient}>

@@ -343,6 +343,8 @@ test('a photo goes without its place, is small in the talk and whole in the view
     await expect(shown('pump.jpg')).toBeVisible()
     await viewer.getByRole('button', { name: 'Next photo' }).click()
     await expect(shown('icon-512.png')).toBeVisible()
+    await viewer.getByRole('button', { name: 'Previous photo' }).press('Tab')
+    await expect(viewer.getByRole('button', { name: 'Zoom in' })).toBeFocused()
     await ben.page.keyboard.press('Escape')
     await ben.page.evaluate(() => document.documentElement.setAttribute('dir', 'rtl'))
     await logo.click()

@@ -86,11 +86,28 @@ test('signing in, adding a person, approving a device and writing to somebody ne
   await press(page, shown.getByRole('button', { name: 'I have shared the password' }))
   await expect(shown).toBeHidden()
 
+  await test.step('a busy button keeps the focus in its dialog, and gets it back after a refusal', async () => {
+    await press(page, page.getByRole('button', { name: 'Add a person' }))
+    await type(page, page.getByRole('textbox', { name: 'Login name' }), name)
+    const dialog = page.getByRole('dialog')
+    const refusal = dialog.getByText(/already|taken/)
+    await press(page, dialog.locator('button[type=submit]'))
+    await expect(refusal).toBeVisible()
+    await expect(dialog.locator(':focus')).toHaveCount(1)
+    await page.keyboard.press('Escape')
+    await expect(dialog).toBeHidden()
+  })
+
   await goTo(page, 'User devices')
   await press(page, page.getByRole('button', { name: /devices? waiting for approval$/ }))
   await press(page, page.getByRole('button', { name: `Approve ${device}` }))
   await press(page, page.getByRole('dialog').getByRole('button', { name: 'Approve' }))
   await expect(page.getByText(`${device} approved`)).toBeVisible()
+  const details = page.getByRole('grid').getByRole('button', { name: device, exact: true })
+  await press(page, details)
+  await expect(page.getByRole('heading', { name: device }).locator(':focus')).toHaveCount(1)
+  await page.keyboard.press('Escape')
+  await expect(details).toBeFocused()
 
   await goTo(page, 'Presence')
   await type(page, page.getByRole('textbox', { name: 'Search presence' }), ana.displayName)

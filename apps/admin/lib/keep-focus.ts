@@ -4,7 +4,7 @@
  *
  * 1. A row that has gone passes the focus to the next row, or else to the previous one.
  * 2. A layer that has gone returns it to the place where it was before.
- * 3. A container that remains takes it.
+ * 3. A container or layer that remains takes it. A control that was only disabled, such as a busy button, gets it back afterwards.
  *
  * Rows and containers take the focus themselves, so that a repeated key press activates nothing. Code that knows a better place
  * calls `focus()` as usual.
@@ -13,7 +13,7 @@
 const row = 'li, tr'
 /** A layer that opens by itself has `data-focus-layer="interruption"`. */
 const layer = '[role=dialog], [role=menu], [data-focus-layer]'
-const container = `${row}, [tabindex]:not(button, a, input), form, section, nav, main`
+const container = `${row}, ${layer}, [tabindex]:not(button, a, input), form, section, nav, main`
 const control = 'button, a, input, select, summary'
 /** An alarm's button, which only the user may focus. */
 const guarded = '[data-guarded]'
@@ -39,8 +39,10 @@ function placeOf(focused: HTMLElement): Place {
 
 const layerOf = (place: Place) => place.find(({ element }) => element.matches(layer))?.element
 
-const isUsable = (element: Element): boolean =>
-  element.getClientRects().length > 0 && !element.matches(':disabled, [inert], [inert] *')
+export const isUsable = (element: Element): boolean =>
+  element.getClientRects().length > 0 &&
+  getComputedStyle(element).visibility === 'visible' &&
+  !element.matches(':disabled, [inert], [inert] *')
 
 function focus(element: HTMLElement): boolean {
   if (element.tabIndex < 0 && !element.hasAttribute('tabindex')) {
@@ -71,6 +73,14 @@ function* successors(places: readonly Place[], avoided: string): Generator<HTMLE
   }
 }
 
+function returnWhenEnabled(disabled: HTMLElement, standIn: HTMLElement): void {
+  const observer = new MutationObserver(() => {
+    if (document.activeElement === standIn) disabled.focus({ preventScroll: true })
+  })
+  observer.observe(disabled, { attributeFilter: ['disabled'] })
+  standIn.addEventListener('blur', () => observer.disconnect(), { once: true })
+}
+
 /** Returns the function that stops it. */
 export function keepFocus(): () => void {
   /** The last focus in each layer, in the order of their use. */
@@ -88,11 +98,13 @@ export function keepFocus(): () => void {
       return
     }
     if (active !== watched && active !== document.body) return
+    const lost = watched
     watched = null
     ignoresRepeats = true
-    for (const successor of successors(places, guarded)) if (focus(successor)) return
-    const main = document.querySelector('main')
-    if (main && isUsable(main)) focus(main)
+    const main = [...document.querySelectorAll('main')].filter(isUsable)
+    const successor = [...successors(places, guarded), ...main].find(focus)
+    if (successor && lost.isConnected && lost.matches(`:disabled:not(${guarded})`))
+      returnWhenEnabled(lost, successor)
   }
   // Only the ancestors are observed, and only a lost focus forces a layout, so rendering elsewhere costs nothing.
   const observer = new MutationObserver(() => {
@@ -120,7 +132,8 @@ export function keepFocus(): () => void {
   const listening = new AbortController()
   const options = { capture: true, signal: listening.signal }
   window.addEventListener('focusin', onFocus, options)
-  window.addEventListener('focusout', () => queueMicrotask(check), options)
+  // With a related target, the focus is on its way there, even if leaving has hidden the old element.
+  window.addEventListener('focusout', ({ relatedTarget }) => relatedTarget || queueMicrotask(check), options)
   window.addEventListener('keydown', onKeyDown, options)
   return () => {
     listening.abort()

@@ -39,6 +39,7 @@ export function SidePanel({ title, actions, footer, isWide = false, children }: 
       aria-label={title}
       tabIndex={-1}
       data-focus-layer
+      data-region="textarea"
       onKeyDown={({ key, defaultPrevented, currentTarget, target }) => {
         // Key events of a dialog reach this handler through React's portal.
         if (key === 'Escape' && !defaultPrevented && currentTarget.contains(target as Node)) closePanel()

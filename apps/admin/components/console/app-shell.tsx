@@ -73,7 +73,7 @@ export function AppShell(props: AppShellProps) {
   return (
     <div className={css.shell} data-staff={groups !== null}>
       <a className={css.skip} href={`#${mainId}`}>{t`Skip to content`}</a>
-      <header className={css.bar}>
+      <header className={css.bar} data-region="[aria-current=page]">
         {groups === null ? (
           <a href={paths.messages()} className={css.button} onClick={follow}>
             <ArrowLeftIcon className="pf-v6-m-mirror-inline-rtl" />
@@ -147,11 +147,11 @@ export function AppShell(props: AppShellProps) {
       </header>
       {isOpen && <div className={css.backdrop} aria-hidden="true" onClick={() => setIsOpen(false)} />}
       {inbox.isOpen && (
-        <aside className={css.inbox} aria-label={t`Inbox`}>
+        <aside data-region="" className={css.inbox} aria-label={t`Inbox`}>
           {props.inboxDrawer}
         </aside>
       )}
-      <main id={mainId} tabIndex={-1} className={`hf-page ${css.main}`}>
+      <main data-region="" id={mainId} tabIndex={-1} className={`hf-page ${css.main}`}>
         {props.banner}
         {props.children}
       </main>

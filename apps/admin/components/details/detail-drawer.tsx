@@ -51,7 +51,7 @@ export function DetailDrawer({
     >
       <DrawerContent
         panelContent={
-          <DrawerPanelContent widths={{ default: 'width_50' }} className={css.panel}>
+          <DrawerPanelContent widths={{ default: 'width_50' }} className={css.panel} data-focus-layer>
             <DrawerHead>
               <Title headingLevel="h2" size="lg" className={css.title}>
                 <span ref={heading} tabIndex={-1} dir="auto">

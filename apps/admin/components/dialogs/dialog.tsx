@@ -33,11 +33,17 @@ function initialFocus(): HTMLElement {
  */
 export const listPlace = () => [...document.querySelectorAll<HTMLElement>(dialog)].at(-1) ?? document.body
 
+interface DialogProps extends Omit<ModalProps, 'ref' | 'elementToFocus'> {
+  /** False if the content has its own. Hiding the button is not enough: the focus trap would still stop at it, and block Tab. */
+  hasCloseButton?: boolean
+}
+
 /** The one dialog of the UI. */
-export function Dialog(props: Omit<ModalProps, 'ref' | 'elementToFocus'>) {
-  useOverlay(props.isOpen === true, () => props.onClose?.(new KeyboardEvent('keydown', { key: 'Escape' })))
+export function Dialog({ hasCloseButton = true, onClose, ...props }: DialogProps) {
+  useOverlay(props.isOpen === true, () => onClose?.(new KeyboardEvent('keydown', { key: 'Escape' })))
+  const closing = onClose && (hasCloseButton ? { onClose } : { onEscapePress: onClose })
   // PatternFly passes the value to focus-trap, which also accepts a function.
-  return <Modal {...props} elementToFocus={initialFocus as unknown as HTMLElement} />
+  return <Modal {...closing} {...props} elementToFocus={initialFocus as unknown as HTMLElement} />
 }
 
 /** A dialog with what is shown once: its button closes it, and neither Escape nor a cross does. */

@@ -146,6 +146,7 @@ function Chat() {
         <section
           ref={conversation}
           className={css.conversation}
+          data-region={channel === undefined ? '' : undefined}
           aria-label={
             channel ? channelTitle(channel) : isAlarms ? t`Alarms` : isDuty ? t`Duty` : t`Conversation`
           }

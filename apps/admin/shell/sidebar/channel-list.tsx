@@ -1,6 +1,6 @@
 'use client'
 import { t } from '@lingui/core/macro'
-import { type KeyboardEvent, useEffect, useRef } from 'react'
+import { type KeyboardEvent, useEffect, useRef, useState } from 'react'
 import { useHeld } from '../../components/hooks/use-held.ts'
 import { channelTitle } from '../../live/channels/channel-looks.tsx'
 import { useChannelFlags } from '../../live/channels/use-preferences.ts'
@@ -11,6 +11,7 @@ import css from './sidebar.module.css'
 
 interface ChannelListProps {
   selectedId: string | null
+  onEnter: (id: string) => void
   onOpen: (id: string) => void
 }
 
@@ -20,18 +21,8 @@ const titles: Record<SectionName, string> = {
   archived: t`Archived`,
 }
 
-function onKeyDown(event: KeyboardEvent<HTMLElement>) {
-  const step = { ArrowUp: -1, ArrowDown: 1 }[event.key]
-  if (step === undefined) return
-  const rows = [...event.currentTarget.querySelectorAll<HTMLElement>('button[data-channel]')]
-  const next = rows[rows.indexOf(document.activeElement as HTMLElement) + step]
-  if (next === undefined) return
-  event.preventDefault()
-  next.focus()
-}
-
-/** The user's conversations, newest first. The arrow keys move up and down, and Enter opens. */
-export function ChannelList({ selectedId, onOpen }: ChannelListProps) {
+/** The user's conversations, newest first, as one tab stop. Enter opens a conversation for writing, and Space stays in the list. */
+export function ChannelList({ selectedId, onOpen, onEnter }: ChannelListProps) {
   const channels = useLive((state) => state.channels)
   const waiting = useLive((state) => state.waiting)
   const flagsOf = useChannelFlags()
@@ -56,9 +47,27 @@ export function ChannelList({ selectedId, onOpen }: ChannelListProps) {
     if (selectedId !== null)
       list.current?.querySelector('[aria-current="true"]')?.scrollIntoView({ block: 'nearest' })
   }, [selectedId])
+  const [focusedId, setFocusedId] = useState<string>()
+  const shown = sectionNames.flatMap((name) => rows.filter(({ section }) => section === name))
+  const tabStop = shown.find(({ id }) => id === (focusedId ?? selectedId)) ?? shown[0]
+  const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
+    const buttons = [...event.currentTarget.querySelectorAll<HTMLElement>('button[data-channel]')]
+    const at = buttons.indexOf(event.target as HTMLElement)
+    const next =
+      buttons[{ ArrowUp: at - 1, ArrowDown: at + 1, Home: 0, End: buttons.length - 1 }[event.key] ?? -1]
+    if (next !== undefined) next.focus()
+    else if (event.key === 'Enter' && focusedId !== undefined) onEnter(focusedId)
+    else return
+    event.preventDefault()
+  }
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: arrow keys move between the buttons inside
-    <div ref={list} onKeyDown={onKeyDown}>
+    <div
+      ref={list}
+      onKeyDown={onKeyDown}
+      onFocus={({ target }) => setFocusedId(target.dataset.channel)}
+      onBlur={() => setFocusedId(undefined)}
+    >
       {sectionNames.map((name) => {
         const own = rows.filter(({ section }) => section === name)
         if (own.length === 0) return null
@@ -73,6 +82,7 @@ export function ChannelList({ selectedId, onOpen }: ChannelListProps) {
                   isUnread={isUnread}
                   isMuted={isMuted}
                   isOpen={id === selectedId}
+                  isTabStop={id === tabStop?.id}
                   onOpen={onOpen}
                 />
               ))}

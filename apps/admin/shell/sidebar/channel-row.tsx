@@ -30,6 +30,7 @@ interface ChannelRowProps {
   isUnread: boolean
   isMuted: boolean
   isOpen: boolean
+  isTabStop: boolean
   onOpen: (id: string) => void
 }
 
@@ -38,6 +39,7 @@ export const ChannelRow = memo(function ChannelRow({
   isUnread,
   isMuted,
   isOpen,
+  isTabStop,
   onOpen,
 }: ChannelRowProps) {
   const { id, last } = channel
@@ -75,6 +77,7 @@ export const ChannelRow = memo(function ChannelRow({
       <button
         type="button"
         className={css.row}
+        tabIndex={isTabStop ? 0 : -1}
         aria-current={isOpen}
         aria-describedby={last && previewId}
         data-unread={isUnread}

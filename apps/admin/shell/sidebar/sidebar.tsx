@@ -30,7 +30,7 @@ export const Sidebar = memo(function Sidebar({ className, selectedId, onOpen, on
   const facility = useFacilityName() ?? 'Holdfast'
   const hasNoChannel = useLive((state) => state.me !== null && state.channels.size === 0)
   return (
-    <div className={`${css.sidebar} ${className}`}>
+    <div className={`${css.sidebar} ${className}`} data-region="[data-channel][tabindex='0']">
       <header className={css.top}>
         {isPhone && <AccountMenu />}
         <strong title={facility}>
@@ -53,7 +53,7 @@ export const Sidebar = memo(function Sidebar({ className, selectedId, onOpen, on
         </nav>
       )}
       <nav className={css.list} aria-label={t`Channels`}>
-        <ChannelList selectedId={selectedId} onOpen={onOpen} />
+        <ChannelList selectedId={selectedId} onOpen={onOpen} onEnter={onEnter} />
         {hasNoChannel && (
           <p className={css.hint}>
             <Trans>Select + above to send a direct message or join an open channel.</Trans>

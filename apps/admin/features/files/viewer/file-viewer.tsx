@@ -49,6 +49,8 @@ const nothing = () => null
 export function FileViewer({ onClose, ...source }: GallerySource & { onClose: () => void }) {
   const { files, index, show } = useGallery(source)
   const [root, setRoot] = useState<HTMLElement | null>(null)
+  // The focus trap needs a button before the lightbox has rendered its own.
+  const [hasToolbar, setHasToolbar] = useState(false)
   const slides = useMemo(
     () =>
       files.map((file) =>
@@ -63,14 +65,20 @@ export function FileViewer({ onClose, ...source }: GallerySource & { onClose: ()
   }, [isGone, onClose])
   if (isGone) return null
   return (
-    <Dialog isOpen className={css.viewer} aria-label={file.name} onClose={onClose}>
+    <Dialog
+      isOpen
+      hasCloseButton={!hasToolbar}
+      className={css.viewer}
+      aria-label={file.name}
+      onClose={onClose}
+    >
       <div ref={setRoot} className={css.root} />
       {root && (
         <Lightbox
           open
           {...{ slides, index, labels, zoom }}
           close={onClose}
-          on={{ view: (viewed) => show(viewed.index) }}
+          on={{ view: (viewed) => show(viewed.index), entered: () => setHasToolbar(true) }}
           plugins={isPhoto(file) ? [Zoom] : []}
           portal={{ root, container: { role: undefined, 'aria-modal': undefined, 'aria-label': undefined } }}
           noScroll={{ disabled: true }}

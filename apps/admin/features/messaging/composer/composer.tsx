@@ -122,6 +122,10 @@ export function Composer(props: ComposerProps) {
       props.onTyping()
     }
   }
+  const chooseUrgency = (chosen: Urgency | undefined) => {
+    props.onUrgency(chosen)
+    inputRef.current?.focus()
+  }
   const insert = (inserted: string) => {
     const field = inputRef.current
     if (field === null) return
@@ -131,7 +135,7 @@ export function Composer(props: ComposerProps) {
   }
 
   return (
-    <div className={css.composer}>
+    <div className={css.composer} data-region="textarea">
       <div
         className={css.composerBox}
         data-blank={text === '' && !hasFiles && mode.kind !== 'edit'}
@@ -142,10 +146,7 @@ export function Composer(props: ComposerProps) {
             channel={props.channel}
             urgency={urgency}
             onChange={props.onUrgency}
-            onClear={() => {
-              props.onUrgency(undefined)
-              inputRef.current?.focus()
-            }}
+            onClear={() => chooseUrgency(undefined)}
           />
         )}
         <Context channel={props.channel} mode={mode} onCancel={props.onCancelMode} />
@@ -179,7 +180,7 @@ export function Composer(props: ComposerProps) {
               {props.tools(insert)}
             </ComposerItems>
           )}
-          {mode.kind !== 'edit' && !isPhone && <AlarmControl urgency={urgency} onChange={props.onUrgency} />}
+          {mode.kind !== 'edit' && !isPhone && <AlarmControl urgency={urgency} onChange={chooseUrgency} />}
           <IconButton
             className={css.send}
             label={mode.kind === 'edit' ? t`Save` : t`Send`}

@@ -137,7 +137,11 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
   const newestSend = listedSends.at(-1)?.id
   const shownSend = useRef(newestSend)
   useLayoutEffect(() => {
-    if (newestSend !== undefined && newestSend !== shownSend.current) showEnd()
+    if (newestSend !== undefined && newestSend !== shownSend.current) {
+      showEnd()
+      // The keyboard then enters the timeline at its end too.
+      setActive(null)
+    }
     shownSend.current = newestSend
   }, [newestSend, showEnd])
 
@@ -190,7 +194,7 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
   }
 
   return (
-    <div className={css.area}>
+    <div className={css.area} data-region="article[tabindex='0']">
       {props.skipped > 0 && (
         <div className={bars.above}>
           <button type="button" className="hf-link" onClick={handlers.onFirstUnread}>

@@ -52,6 +52,7 @@ export function Banners({ isFullScreen, alarmKey, children }: BannersProps) {
       ref={stack}
       popover="manual"
       data-focus-layer="interruption"
+      data-region="[role=alert][tabindex]"
       tabIndex={-1}
       className={css.banners}
       data-full-screen={isFullScreen}
