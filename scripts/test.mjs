@@ -76,6 +76,7 @@ async function prepareAll() {
   const programSets = tier === 'quick' ? ['quick'] : [...runners]
   if (needs('vm', 'release')) programSets.push('image', 'vm')
   if (selects(/browsers\/core-story/)) programSets.push('browsers')
+  if (process.env.HOLDFAST_SCREENSHOTS === '1') programSets.push('pictures')
   await allFinished([
     installPrograms(programSets),
     // The admin's types come with its build, its tests run against it, and the node's tests serve it.

@@ -37,6 +37,13 @@ const programs = [
     package: 'chromium-headless-shell',
     runners: ['quick', 'e2e', 'drill', 'vm', 'kubelet'],
   },
+  // The manual's pictures: their palette, and the scripts of the demo's names.
+  { program: 'pngquant', package: 'pngquant', runners: ['pictures'] },
+  ...['fonts-noto-core', 'fonts-noto-cjk', 'fonts-noto-color-emoji', 'fonts-noto-mono'].map((name) => ({
+    program: `/usr/share/doc/${name}`,
+    package: name,
+    runners: ['pictures'],
+  })),
   { program: 'firefox-esr', package: 'firefox-esr', runners: ['browsers'] },
   { program: 'WebKitWebDriver', package: 'webkit2gtk-driver', runners: ['browsers'] },
   { program: 'xvfb-run', package: 'xvfb', runners: ['browsers'] },

@@ -1,11 +1,10 @@
 /** What the specs of the message pages share: people with browsers of their own, and a channel that they are in. */
 
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import type { SendOptions } from '@holdfast/api/client'
 import { login } from '@holdfast/api/client/login'
 import { connectNode, createNodeFetch } from '@holdfast/api/client/node'
 import { type Locator, type Page, request } from '@playwright/test'
+import { Canvas } from '../../node/src/demo/images/canvas.ts'
 import { addPerson, asOwner, type Credentials, signIn } from './calls.ts'
 import type { Contexts } from './contexts.ts'
 import { expect } from './fixtures.ts'
@@ -25,8 +24,8 @@ export async function addTalker(contexts: Contexts, node: TestNode, displayName:
   return { ...person, displayName, page: await context.newPage() }
 }
 
-/** A PNG of 1280 × 720 px. */
-export const sampleImage = readFileSync(join(import.meta.dirname, '../../../docs/images/overview.png'))
+/** A PNG of 1200 × 800 px. */
+export const sampleImage = new Canvas().toPng()
 
 let made = 0
 const addedChannels = new WeakMap<TestNode, string[]>()

@@ -1,4 +1,5 @@
-import type { Page } from '@playwright/test'
+import type { Locator, Page } from '@playwright/test'
+import { devToolsOf } from './dev-tools.ts'
 
 type Point = [x: number, y: number]
 
@@ -32,4 +33,14 @@ export async function doubleTap(page: Page, [x, y]: Point): Promise<void> {
   ]
   await Promise.all([...tap(), ...tap()])
   await devTools.detach()
+}
+
+/** Holds a finger on `target` until `result` appears. */
+export async function longPress(target: Locator, result: Locator): Promise<void> {
+  const devTools = await devToolsOf(target.page())
+  const { x = 0, y = 0, width = 0, height = 0 } = (await target.boundingBox()) ?? {}
+  const touchPoints = [{ x: x + width / 2, y: y + height / 2 }]
+  await devTools.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints })
+  await result.waitFor()
+  await devTools.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] })
 }

@@ -19,7 +19,7 @@ function isBroken(target: string): boolean {
 const manualSection = /['"`]((?:using|guides|concepts|operating|reference)\/[^'"`\s]+)['"`]/g
 
 test('the manual has every page for users and operators', () => {
-  const sources = globSync('docs/{using,concepts,operating,reference}/*.md', { cwd: repositoryRoot })
+  const sources = globSync('docs/{guides,using,concepts,operating,reference}/*.md', { cwd: repositoryRoot })
   expect(sources.length).toBeGreaterThan(40)
   expect([...manual.keys()].sort()).toEqual(
     [...sources.map(targetOf), 'changelog.md', 'glossary.md', 'index.md'].sort(),

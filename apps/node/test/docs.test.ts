@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, normalize } from 'node:path'
 import { entryKinds } from '@holdfast/api/contract/names'
 import { describe, expect, it } from 'vitest'
@@ -8,6 +8,7 @@ import { repoRoot, textFiles } from './source-files.ts'
 
 /** The README is read on one screen or two, or not at all. */
 const maxReadmeLines = 150
+const maxPictureBytes = 2_000_000
 const all = textFiles().filter(({ path }) => path.endsWith('.md'))
 
 /** What `find` finds in the documents, as `document: found`, where `isThere` says no. */
@@ -78,12 +79,21 @@ describe('the documentation', () => {
 
   it('keeps commands, flags and cluster jargon out of the pages for members', () => {
     const forOperators = /^ *```\w+$|\bholdfast [a-z]+|(?<![\w-])--[a-z][a-z-]+|\b(?:[Qq]uorum|API|SDK)\b/gm
-    const pages = all.filter(({ path }) => path.startsWith('docs/using/'))
+    const pages = all.filter(({ path }) => /^docs\/(guides|using)\//.test(path))
     expect(pages.length).toBeGreaterThan(10)
     const found = pages.flatMap(({ path, text }) =>
       (text.match(forOperators) ?? []).map((words) => `${path}: ${words}`),
     )
     expect(found).toEqual([])
+  })
+
+  it('shows every picture, and keeps them small enough for the container image', () => {
+    const folder = join(repoRoot, 'docs/images')
+    const pictures = readdirSync(folder)
+    const isShown = (name: string) => all.some(({ text }) => text.includes(`images/${name})`))
+    expect(pictures.filter((name) => !isShown(name))).toEqual([])
+    const bytes = pictures.reduce((sum, name) => sum + statSync(join(folder, name)).size, 0)
+    expect(bytes).toBeLessThan(maxPictureBytes)
   })
 
   it('has the current table of limits', () => {
