@@ -22,6 +22,8 @@ export type Screen = Buffer
 /** A page that may show notifications. The headless browser always refuses them, and the chat would say so in every picture. */
 export async function openReaderPage(contexts: Contexts): Promise<Page> {
   const page = await contexts.openPage()
+  // A story is long, so a missing control must fail it before its own timeout.
+  page.setDefaultTimeout(60_000)
   await page.addInitScript(() => void Object.defineProperty(Notification, 'permission', { value: 'granted' }))
   return page
 }

@@ -17,8 +17,7 @@ test('the demo shows a healthy console, a lively chat and an alarm on a phone', 
     page.getByRole('navigation', { name: 'Channels' }).getByRole('button', { name: new RegExp(`^${name}`) })
 
   await page.goto(demo.url)
-  await expect(page.getByRole('heading', { name: 'Healthy' })).toBeVisible()
-  await take('overview')
+  await page.getByRole('button', { name: 'Not now' }).click()
   for (const [name, known] of [
     ['presence', 'Sigrid Nygård'],
     ['audit', 'Signed in'],
@@ -32,6 +31,12 @@ test('the demo shows a healthy console, a lively chat and an alarm on a phone', 
   await conversation('traffic').click()
   await expect(page.getByRole('button', { name: 'Show aurelia-star.png' })).toBeInViewport()
   await take('messages')
+
+  // By now, most of the demo's people have connected.
+  await resize(page, { width: 1280, height: 650 })
+  await page.goto(demo.url)
+  await expect(page.getByRole('heading', { name: 'Healthy' })).toBeVisible()
+  await take('overview')
 
   await usePhone(page)
   await page.goto(`${demo.url}/messages`)

@@ -67,7 +67,7 @@ export function administrator(you: Reader, site: Site): Walkthrough {
         await download('Download as text')
         await you.select('I have printed or saved the recovery kit')
         await you.select('Open the overview')
-        await you.see('Your data is not protected')
+        await you.see('The facility has no backup')
       },
     ],
     'Add people': [
@@ -111,7 +111,7 @@ export function administrator(you: Reader, site: Site): Walkthrough {
       },
       async () => {
         await you.select('Approve', dialog)
-        await expect(site.leaderPage.getByText('Waiting for approval')).toBeHidden()
+        await expect(site.leaderPage.getByText('Approved', { exact: true })).toBeVisible()
       },
     ],
     'Create a channel': [

@@ -54,7 +54,7 @@ export class Reader {
     for (const [title, steps] of Object.entries(walkthrough))
       for (const [index, step] of steps.entries()) {
         const place = `${guide}.md, "${title}", step ${index + 1}`
-        expect(await this.record(step), place).toEqual(expected[title]?.[index])
+        expect.soft(await this.record(step), place).toEqual(expected[title]?.[index])
       }
   }
 

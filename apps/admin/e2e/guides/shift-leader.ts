@@ -30,7 +30,7 @@ export function shiftLeader(you: Reader, site: Site): Walkthrough {
   return {
     'Plan the shifts': [
       async () => {
-        await resize(page, { width: 1120, height: 800 })
+        await resize(page, { width: 1180, height: 760 })
         await page.goto(`${site.node.url}/messages`)
         await open('Duty')
         await you.select('Create role')
@@ -171,7 +171,7 @@ export function shiftLeader(you: Reader, site: Site): Walkthrough {
       async () => {
         await markAsSafe(emil)
         await you.see('Seen safe by', people('Safe'))
-        await you.picture('leader-roll-call')
+        await you.picture('leader-roll-call', siteName, people('Safe'))
         await expect(you.control('Undo', people('Safe'))).toBeVisible()
       },
       async () => {
