@@ -15,8 +15,8 @@ const otherTexts = new Set([
   ...['Total', 'Loss of quorum', 'Import from Rocket.Chat is untested', 'Bridges, sensors, imports'],
 ])
 
-/** The changelog names the labels of earlier versions, and the command reference describes no page of the UI. */
-const uncheckedPages = ['changelog.md', 'reference/command-line.md']
+/** The changelog names the labels of earlier versions, the command reference describes no page of the UI, and a browser test follows the guides. */
+const uncheckedPages = /^(changelog\.md$|reference\/command-line\.md$|guides\/)/
 
 /** Other bold text is emphasis: it is in lower case, starts with an article, ends with punctuation or has over 6 words. */
 const isLabel = (text: string): boolean =>
@@ -37,7 +37,7 @@ export function unknownLabels(messages: string[], manual = pages()): string[] {
   const parts = messages.flatMap((message) => [message, ...message.split(/[{}(“]|<\/?\d+>|[.:](?: |$)/)])
   const known = new Set([...otherTexts, ...parts.map((part) => part.trim())])
   return [...manual]
-    .filter(([page]) => !uncheckedPages.includes(page))
+    .filter(([page]) => !uncheckedPages.test(page))
     .flatMap(([page, markdown]) =>
       [...new Set(labelsIn(markdown))]
         .filter((label) => !known.has(label) && !known.has(label.replace(/ ?…$/, '')))

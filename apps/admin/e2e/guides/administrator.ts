@@ -159,7 +159,10 @@ export function administrator(you: Reader, site: Site): Walkthrough {
       },
       async () => {
         await open('Messages')
-        await page.getByRole('button', { name: channel }).click()
+        await page
+          .getByRole('navigation', { name: 'Channels' })
+          .getByRole('button', { name: channel })
+          .click()
         await you.select('Mark as cleared')
       },
     ],
