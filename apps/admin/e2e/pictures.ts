@@ -65,8 +65,8 @@ export async function capture(page: Page, ...parts: Locator[]): Promise<Screen> 
   await page.waitForFunction(() =>
     [...document.images].every((image) => image.complete || image.loading === 'lazy'),
   )
-  // Drawers slide, and photos decode after they have loaded.
-  await page.waitForTimeout(600)
+  // Drawers slide, photos decode, and the buttons of an alarm are disabled for a moment after it has moved.
+  await page.waitForTimeout(1300)
   expect(await page.evaluate(charactersWithoutFont), 'characters without a font').toEqual([])
   const view = await page.evaluate(() => ({ x: scrollX, y: scrollY, width: innerWidth, height: innerHeight }))
   const found = await Promise.all(parts.map((part) => part.boundingBox()))

@@ -1,6 +1,4 @@
 /** The pictures that are taken from the demo. guides/guides.spec.ts takes the others. */
-import { trialChannel } from '../../node/src/demo/equipment.ts'
-import { triggerEmoji } from '../../node/src/demo/facility.ts'
 import { signIn } from './calls.ts'
 import { resize } from './contexts.ts'
 import { startDemo } from './demo-node.ts'
@@ -33,7 +31,7 @@ test('the demo shows a healthy console, a lively chat and an alarm on a phone', 
   await take('messages')
 
   // By now, most of the demo's people have connected.
-  await resize(page, { width: 1280, height: 650 })
+  await resize(page, { width: 1280, height: 630 })
   await page.goto(demo.url)
   await expect(page.getByRole('heading', { name: 'Healthy' })).toBeVisible()
   await take('overview')
@@ -46,8 +44,8 @@ test('the demo shows a healthy console, a lively chat and an alarm on a phone', 
   await expect(page.getByRole('region', { name: 'My shifts' })).toBeVisible()
   const duty = await capture(page)
   await page.getByRole('button', { name: /^Chats/ }).click()
-  await conversation(trialChannel).click()
-  await page.getByRole('button', { name: new RegExp(triggerEmoji) }).click()
+  await conversation('try-an-alarm').click()
+  await page.getByRole('button', { name: '🔔' }).click()
   await expect(page.getByRole('alert').getByRole('button', { name: 'Acknowledge' })).toBeVisible()
   await savePicture(page, 'phone', [list, await capture(page), duty])
 })

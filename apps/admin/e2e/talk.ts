@@ -4,7 +4,7 @@ import type { SendOptions } from '@holdfast/api/client'
 import { login } from '@holdfast/api/client/login'
 import { connectNode, createNodeFetch } from '@holdfast/api/client/node'
 import { type Locator, type Page, request } from '@playwright/test'
-import { Canvas } from '../../node/src/demo/images/canvas.ts'
+import { blankImage } from '../../node/test/sample-images.ts'
 import { addPerson, asOwner, type Credentials, signIn } from './calls.ts'
 import type { Contexts } from './contexts.ts'
 import { expect } from './fixtures.ts'
@@ -25,7 +25,7 @@ export async function addTalker(contexts: Contexts, node: TestNode, displayName:
 }
 
 /** A PNG of 1200 × 800 px. */
-export const sampleImage = new Canvas().toPng()
+export const sampleImage = blankImage()
 
 let made = 0
 const addedChannels = new WeakMap<TestNode, string[]>()

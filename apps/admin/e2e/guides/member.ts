@@ -1,5 +1,5 @@
 /** The steps of docs/guides/member.md. */
-import { containerDoors } from '../../../node/src/demo/images/container.ts'
+import { containerImage } from '../../../node/test/sample-images.ts'
 import { approveDevice } from '../approve-device.ts'
 import { mutate } from '../calls.ts'
 import { expect } from '../expect.ts'
@@ -122,7 +122,7 @@ export function memberGuide(you: Reader, site: Site): Walkthrough {
       async () => {
         await page.getByRole('button', { name: 'Add a file or alarm' }).click()
         const [chooser] = await Promise.all([page.waitForEvent('filechooser'), you.select('Attach files')])
-        await chooser.setFiles({ name: 'doors.png', mimeType: 'image/png', buffer: containerDoors().toPng() })
+        await chooser.setFiles({ name: 'doors.png', mimeType: 'image/png', buffer: containerImage() })
       },
       async () => {
         await field.fill('The seals are intact.')

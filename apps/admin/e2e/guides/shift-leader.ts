@@ -23,8 +23,11 @@ export function shiftLeader(you: Reader, site: Site): Walkthrough {
   const answerAsOwner = (name: string) =>
     site.ownerPage.getByRole('alert').getByRole('button', { name, exact: true }).click()
   const people = (name: string) => recipients.getByRole('list', { name, exact: true })
-  const markAsSafe = ({ displayName }: { displayName: string }) =>
-    you.select('Mark as safe', people('Missing').getByRole('listitem').filter({ hasText: displayName }))
+  const markAsSafe = async ({ displayName }: { displayName: string }) => {
+    await you.select('Mark as safe', people('Missing').getByRole('listitem').filter({ hasText: displayName }))
+    // The other rows move, so the next click must wait.
+    await expect(people('Safe')).toContainText(displayName)
+  }
   // The first crew works the days from the first to the fourth, which is in the future in every time zone.
   const [firstDay, coveredDay] = [dateIn(-1), dateIn(2)]
   return {
