@@ -34,6 +34,7 @@ export function SettingsPage() {
       changeQuery(paths.settings(active) + window.location.hash, { replace: true })
   }, [active, wanted])
   const showsList = isWide || active === undefined
+  const leadsBack = !showsList && shown.length > 1
   const heading = useRef<HTMLHeadingElement>(null)
   const previous = useRef(active)
   useEffect(() => {
@@ -45,15 +46,15 @@ export function SettingsPage() {
   }, [active])
   return (
     <div className={css.page}>
-      <div className={css.side}>
+      <div className={css.side} data-back={leadsBack || undefined}>
         <h1 ref={heading} tabIndex={-1}>
-          {showsList || shown.length === 1 ? (
-            t`Settings`
-          ) : (
+          {leadsBack ? (
             <a href={paths.settings()} onClick={follow}>
               <ArrowLeftIcon className="pf-v6-m-mirror-inline-rtl" />
               {t`Settings`}
             </a>
+          ) : (
+            t`Settings`
           )}
         </h1>
         {showsList && <SectionList shown={shown} active={active} />}
