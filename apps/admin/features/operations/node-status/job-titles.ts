@@ -14,6 +14,7 @@ const titles: Record<string, string> = {
   'audit-forwarding': t`Audit forwarding`,
   backup: t`Scheduled backups`,
   'backup-copy': t`Backup copies`,
+  'backup-test': t`Backup test`,
   'built-in-programs': t`Built-in program check`,
   'network-cards': t`Network card check`,
   'ca-key-transfer': t`CA key transfer`,
