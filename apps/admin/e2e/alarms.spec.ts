@@ -195,6 +195,8 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
     await expect(row).not.toContainText('Urgent')
     await post('Boiler too hot', { ack, priority: 'urgent', alarmKey: 'boiler' })
     await expect(row).toContainText('Urgent')
+    // The ring can arrive before its message, and Mark all as read covers only the messages that have arrived.
+    await expect(row.locator('[data-text="Boiler too hot"]')).toBeAttached()
     await page.keyboard.press('Shift+Escape')
     await expect(row).not.toContainText('unread')
     await expect(row).toContainText('Urgent')
