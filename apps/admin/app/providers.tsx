@@ -16,6 +16,7 @@ export function Providers({ children }: { children: ReactNode }) {
   // A subscriber keeps the theme applied, also on pages without the theme buttons.
   useIsDark()
   useEffect(followSession, [])
+  // In this order, so that keepFocus sees F6 before the focus moves.
   useEffect(keepFocus, [])
   useEffect(cycleRegions, [])
   return (

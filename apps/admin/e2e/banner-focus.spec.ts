@@ -57,6 +57,23 @@ test('the keyboard reaches the alarm banner from an open dialog, and returns to 
     await expect(composer).toBeFocused()
   })
 
+  await test.step('the focus returns to the composer, not to a panel that F6 passed through', async () => {
+    const composer = page.getByRole('textbox', { name: `Message ${channel.name}` })
+    await page.getByRole('button', { name: 'Mentions' }).click()
+    const panel = page.getByRole('region', { name: 'Mentions' })
+    await expect(panel).toBeFocused()
+    await composer.click()
+    await asOwner(node, (call) => call('messages.post', { channel: channel.id, text: 'Gas', ack }))
+    await expect(acknowledge).toBeVisible()
+    await page.keyboard.press('F6')
+    await expect(panel.locator(':focus')).toHaveCount(1)
+    for (const key of ['F6', 'Tab', 'Enter']) await page.keyboard.press(key)
+    await expect(banner).toHaveCount(0)
+    await expect(composer).toBeFocused()
+    await panel.getByRole('button', { name: 'Close panel' }).click()
+    await composer.focus()
+  })
+
   await test.step('F6 moves between the regions, and Enter in the list leads to the composer', async () => {
     const composer = page.getByRole('textbox', { name: `Message ${channel.name}` })
     const other = await addChannel(node, { members: [id] })

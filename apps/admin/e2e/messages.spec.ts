@@ -58,6 +58,37 @@ test('two people talk live: typing, delivery, reading, replies, edits and deleti
   await ben.page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
   await expect(ana.page.getByText('This message was deleted.')).toBeVisible()
   await expect(message(ana.page, 'in ten minutes')).toHaveCount(0)
+
+  await test.step('a draft keeps its quote, and every quote follows and marks an edit', async () => {
+    const composer = ben.page.locator('[data-region=textarea]')
+    const original = (page) => message(page, 'Set the valve').first()
+    const correct = async (text) => {
+      await chooseAction(original(ana.page), 'Edit')
+      await ana.page.getByRole('textbox', { name: `Message ${channel.name}` }).fill(text)
+      await ana.page.keyboard.press('Enter')
+    }
+    const reply = async (text) => {
+      await original(ben.page).hover()
+      await original(ben.page).getByRole('button', { name: 'Reply', exact: true }).click()
+      await expect(box).toBeFocused()
+      await box.fill(text)
+    }
+    await write(ana.page, channel.name, 'Set the valve to 40 %')
+    await reply('Done')
+    await ben.page.reload()
+    await expect(composer).toContainText('Reply to Ana Keller Set the valve to 40 %')
+    await correct('Set the valve to 30 %')
+    await expect(composer).toContainText('(edited)Set the valve to 30 %')
+    await box.press('Enter')
+    await expect(composer).not.toContainText('Reply to')
+    await expect(message(ana.page, 'Done')).toContainText('Ana Keller Set the valve to 30 %')
+    await correct('Set the valve to 10 %')
+    await expect(message(ana.page, 'Done')).toContainText('(edited after this reply)Set the valve to 10 %')
+    await reply('Done again')
+    await chooseAction(original(ana.page), 'Delete')
+    await ana.page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
+    await expect(composer).toContainText('This message was deleted.')
+  })
 })
 
 test('a pinned message is in the header of everybody, who go to it from there, until it is unpinned', async ({
@@ -133,6 +164,9 @@ test('a person who was away finds the unread line, reads upwards page by page, a
     await expect(first).toBeVisible({ timeout: 500 })
   }).toPass()
   await expect(ben.page.getByText('This is the start of the conversation.')).toBeVisible()
+  const firstSeq = await first.getAttribute('data-seq')
+  await first.hover()
+  await first.getByRole('button', { name: 'Reply', exact: true }).click()
   // The button stands below what is read, never on it.
   const newest = ben.page.getByRole('button', { name: 'Jump to latest' })
   await resize(ben.page, { width: 400, height: 800 })
@@ -142,6 +176,17 @@ test('a person who was away finds the unread line, reads upwards page by page, a
   await resize(ben.page, { width: 1280, height: 720 })
   await newest.click()
   await expect(message(ben.page, 'Reading 150 of the gauge')).toBeInViewport()
+
+  await test.step('the quote of a message that is not loaded ends with its deletion', async () => {
+    await ben.page.reload()
+    const composer = ben.page.locator('[data-region=textarea]')
+    await expect(composer).toContainText('Reading 1 of the gauge')
+    await expect(first).toHaveCount(0)
+    await ana.page.goto(`${node.url}/messages?id=${channel.id}&seq=${firstSeq}`)
+    await chooseAction(message(ana.page, /Reading 1 of the gauge/), 'Delete')
+    await ana.page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
+    await expect(composer).toContainText('This message was deleted.')
+  })
 })
 
 test('search finds words in all channels and leads to the message', async ({ contexts, node }) => {
@@ -159,10 +204,9 @@ test('search finds words in all channels and leads to the message', async ({ con
   await expect(async () => {
     await expect(ana.page.locator('mark', { hasText: 'quicksilver' })).toBeVisible({ timeout: 1000 })
   }).toPass()
-  await ana.page
-    .locator('li', { has: ana.page.locator('mark') })
-    .getByRole('button')
-    .click()
+  await ana.page.keyboard.press('ArrowDown')
+  await expect(ana.page.getByRole('button').filter({ has: ana.page.locator('mark') })).toBeFocused()
+  await ana.page.keyboard.press('Enter')
   await expect(message(ana.page, 'The quicksilver barometer fell.')).toBeFocused()
   await ana.page.getByRole('combobox', { name: 'Search messages, files and people' }).press('Escape')
   await expect(ana.page.locator('mark')).toHaveCount(0)

@@ -88,6 +88,8 @@ export function keepFocus(): () => void {
   let watched: HTMLElement | null = null
   /** A key that is held down would repeat at the successor. */
   let ignoresRepeats = false
+  /** The places before a run of F6 presses. The regions that the focus only passes through are not places to return to. */
+  let departure: Place[] | null = null
 
   const check = () => {
     if (watched === null) return
@@ -123,10 +125,17 @@ export function keepFocus(): () => void {
       observer.observe(element, { childList: true, attributeFilter: ['disabled'] })
   }
   const onKeyDown = (event: KeyboardEvent) => {
+    if (event.key === 'F6') {
+      departure ??= places
+      places = departure
+    } else if (event.key !== 'Shift' && event.key !== 'Control') departure = null
     ignoresRepeats &&= event.repeat
     if (!ignoresRepeats || (event.key !== 'Enter' && event.key !== ' ')) return
     event.preventDefault()
     event.stopPropagation()
+  }
+  const onPointerDown = () => {
+    departure = null
   }
 
   const listening = new AbortController()
@@ -135,6 +144,7 @@ export function keepFocus(): () => void {
   // With a related target, the focus is on its way there, even if leaving has hidden the old element.
   window.addEventListener('focusout', ({ relatedTarget }) => relatedTarget || queueMicrotask(check), options)
   window.addEventListener('keydown', onKeyDown, options)
+  window.addEventListener('pointerdown', onPointerDown, options)
   return () => {
     listening.abort()
     observer.disconnect()

@@ -2,7 +2,7 @@
 import { t } from '@lingui/core/macro'
 import { ArrowLeftIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-left-icon'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
-import { type ReactNode, useEffect, useLayoutEffect, useRef } from 'react'
+import { type KeyboardEvent, type ReactNode, useEffect, useLayoutEffect, useRef } from 'react'
 import { useIsPhone } from '../hooks/use-media.ts'
 import { IconButton } from './icon-button.tsx'
 import { closePanel } from './panel-address.ts'
@@ -16,11 +16,12 @@ interface SidePanelProps {
   footer?: ReactNode
   /** Takes the conversation's place, unless there is room for both. */
   isWide?: boolean
+  onKeyDown?: (event: KeyboardEvent<HTMLElement>) => void
   children: ReactNode
 }
 
 /** The frame of a panel beside the conversation; on a phone it fills the screen. Escape closes it. */
-export function SidePanel({ title, actions, footer, isWide = false, children }: SidePanelProps) {
+export function SidePanel({ title, actions, footer, isWide = false, onKeyDown, children }: SidePanelProps) {
   const panel = useRef<HTMLElement>(null)
   const isPhone = useIsPhone()
   // Firefox 115 has no :has(), with which the layout could find this out by itself.
@@ -40,7 +41,9 @@ export function SidePanel({ title, actions, footer, isWide = false, children }: 
       tabIndex={-1}
       data-focus-layer
       data-region="textarea"
-      onKeyDown={({ key, defaultPrevented, currentTarget, target }) => {
+      onKeyDown={(event) => {
+        onKeyDown?.(event)
+        const { key, defaultPrevented, currentTarget, target } = event
         // Key events of a dialog reach this handler through React's portal.
         if (key === 'Escape' && !defaultPrevented && currentTarget.contains(target as Node)) closePanel()
       }}

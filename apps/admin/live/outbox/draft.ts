@@ -22,10 +22,12 @@ export interface SavedDraft {
   urgency?: Urgency | undefined
   /** In a thread: "Also send to channel". */
   alsoToChannel?: true | undefined
+  /** The message that the draft answers. */
+  reply?: MessageRef | undefined
 }
 
-export const isEmptyDraft = ({ text, urgency, alsoToChannel }: SavedDraft): boolean =>
-  text === '' && urgency === undefined && !alsoToChannel
+export const isEmptyDraft = ({ text, urgency, alsoToChannel, reply }: SavedDraft): boolean =>
+  text === '' && urgency === undefined && !alsoToChannel && reply === undefined
 
 export interface Draft extends Urgency {
   body: string

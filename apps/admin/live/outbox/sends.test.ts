@@ -31,6 +31,7 @@ test('drafts and messages on their way outlive the page, and are nobody else’s
   const draft = {
     text: 'half a sentence',
     urgency: { priority: 'urgent', ack: { from: 'any', withinMs: 60_000 } },
+    reply: 7,
   } as const
   before.setDraft(channel, draft)
   before.setSends(waiting)

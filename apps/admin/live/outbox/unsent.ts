@@ -16,6 +16,7 @@ interface Kept {
   /** By the keys of `drafts`. Absent in the data of version 0.3.0. */
   urgencies?: Record<string, Urgency | undefined>
   alsoToChannel?: Record<string, true | undefined>
+  replies?: Record<string, SavedDraft['reply']>
   sends: Record<string, readonly PendingSend[]>
 }
 
@@ -50,6 +51,7 @@ export class Unsent {
       text: this.#kept.drafts[key] ?? '',
       urgency: this.#kept.urgencies?.[key],
       alsoToChannel: this.#kept.alsoToChannel?.[key],
+      reply: this.#kept.replies?.[key],
     }
   }
 
@@ -65,11 +67,12 @@ export class Unsent {
     for (const listener of this.#listeners) listener()
   }
 
-  #keep(key: string, { text, urgency, alsoToChannel }: SavedDraft): void {
+  #keep(key: string, { text, urgency, alsoToChannel, reply }: SavedDraft): void {
     if (text === '') delete this.#kept.drafts[key]
     else this.#kept.drafts[key] = text
     this.#kept.urgencies = { ...this.#kept.urgencies, [key]: urgency }
     this.#kept.alsoToChannel = { ...this.#kept.alsoToChannel, [key]: alsoToChannel }
+    this.#kept.replies = { ...this.#kept.replies, [key]: reply }
   }
 
   get sends(): Sends {

@@ -1,28 +1,26 @@
 'use client'
 import type { MessageRef } from '@holdfast/api/client/queued'
 import { limits } from '@holdfast/api/contract/limits'
-import type { MessageData } from '@holdfast/api/contract/message-data'
 import { plural, t } from '@lingui/core/macro'
 import { CheckIcon } from '@patternfly/react-icons/dist/esm/icons/check-icon'
 import { PaperPlaneIcon } from '@patternfly/react-icons/dist/esm/icons/paper-plane-icon'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
-import { type KeyboardEvent, type ReactNode, type RefObject, useEffect, useRef } from 'react'
+import { type KeyboardEvent, type ReactNode, type RefObject, useRef } from 'react'
 import { IconButton } from '../../../components/chat/icon-button.tsx'
 import { isInputMethodKey } from '../../../components/chat/input-method.ts'
 import { useIsPhone, useIsTouch } from '../../../components/hooks/use-media.ts'
 import { typingMs } from '../../../live/live-state.ts'
 import type { Urgency } from '../../../live/outbox/draft.ts'
-import { useLive } from '../../../live/use-messaging.tsx'
 import { AlarmControl, AlarmItems, toneOf } from '../../alarms/send/alarm-control.tsx'
 import { SendOptions } from '../../alarms/send/send-options.tsx'
-import { Quote } from '../messages/quote.tsx'
+import { MessageQuote, Quote } from '../messages/quote.tsx'
 import css from './composer.module.css'
 import { ComposerItems } from './composer-tools.tsx'
 import { WritingAids } from './writing-aids.tsx'
 
 export type ComposerMode =
   | { kind: 'new' }
-  | { kind: 'reply'; message: MessageRef; author: string; text: string; data: MessageData | undefined }
+  | { kind: 'reply'; message: MessageRef }
   | { kind: 'edit'; message: MessageRef; text: string; isAlarm: boolean }
 
 interface ComposerProps {
@@ -52,25 +50,18 @@ const encoder = new TextEncoder()
 const bytesOf = (text: string) => (text.length * 3 <= limits.bodyBytes ? 0 : encoder.encode(text).length)
 
 function Context({ channel, mode, onCancel }: { channel: string; mode: ComposerMode; onCancel: () => void }) {
-  const origin = useLive(({ conversations }) => {
-    if (mode.kind !== 'reply') return undefined
-    if (typeof mode.message !== 'number') return mode.message
-    return conversations.get(channel)?.entries.find(({ seq }) => seq === mode.message)
-  })
   if (mode.kind === 'new') return null
-  const quoted =
-    mode.kind === 'reply'
-      ? {
-          author: t`Reply to ${{ author: mode.author }}`,
-          text: mode.text,
-          data: mode.data,
-          id: origin?.id,
-          from: origin?.from,
-        }
-      : { author: t`Edit your message`, text: mode.text }
   return (
     <div className={css.context}>
-      <Quote quoted={quoted} />
+      {mode.kind === 'reply' ? (
+        <MessageQuote
+          channel={channel}
+          message={mode.message}
+          heading={(author) => t`Reply to ${{ author }}`}
+        />
+      ) : (
+        <Quote quoted={{ author: t`Edit your message`, text: mode.text }} />
+      )}
       <IconButton
         icon={<TimesIcon />}
         label={mode.kind === 'reply' ? t`Cancel reply` : t`Stop editing`}
@@ -90,10 +81,6 @@ export function Composer(props: ComposerProps) {
   const isTooLong = excessBytes > 0
   const hasFiles = props.attached !== null && mode.kind !== 'edit'
   const maySend = (text.trim() !== '' || hasFiles) && !isTooLong
-
-  useEffect(() => {
-    if (mode.kind !== 'new') inputRef.current?.focus()
-  }, [mode, inputRef])
 
   const send = () => {
     if (!maySend) return

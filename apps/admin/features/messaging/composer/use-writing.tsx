@@ -10,7 +10,7 @@ import { isAccessNotice } from '@holdfast/api/contract/permissions/messages'
 import { withdrawnText } from '@holdfast/api/contract/protocol'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { lazy, useMemo, useRef, useState } from 'react'
+import { lazy, useCallback, useEffect, useMemo, useRef, useState } from 'react'
 import { Confirm } from '../../../components/chat/confirm.tsx'
 import css from '../../../components/chat/messages.module.css'
 import { OnDemand } from '../../../components/failures/on-demand.tsx'
@@ -19,7 +19,6 @@ import { failureOf } from '../../../lib/errors.ts'
 import { channelTitle } from '../../../live/channels/channel-looks.tsx'
 import { noneWaiting, type WaitingMessage } from '../../../live/live-state.ts'
 import type { SavedDraft } from '../../../live/outbox/draft.ts'
-import { useAuthorOf } from '../../../live/people/use-authors.tsx'
 import { useMessaging } from '../../../live/use-messaging.tsx'
 import { DropPlace } from '../../files/attachments/drop-place.tsx'
 import { UploadList, useUploads } from '../../files/attachments/upload-list.tsx'
@@ -30,6 +29,10 @@ import { ComposerTools } from './composer-tools.tsx'
 const FileViewer = lazy(async () => ({
   default: (await import('../../files/viewer/file-viewer.tsx')).FileViewer,
 }))
+
+const noOptions = { urgency: undefined, alsoToChannel: undefined, reply: undefined }
+
+type Edit = Extract<ComposerMode, { kind: 'edit' }>
 
 interface WritingOptions {
   channel: ChannelState
@@ -49,35 +52,38 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
   const messaging = useMessaging()
   const toasts = useToasts()
   const [draft, setDraft] = useState(messaging.draft(place))
-  const [mode, setMode] = useState<ComposerMode>({ kind: 'new' })
+  /** The last choice of Reply or Edit. A reply's message is in the draft, which outlasts this component. */
+  const [chosen, setChosen] = useState<Edit | { kind: 'reply' } | null>(null)
   /** The text of an edit; the draft waits meanwhile. */
   const [changed, setChanged] = useState('')
   const [removing, setRemoving] = useState<(AnyMessage & Pick<Entry, 'files'>) | null>(null)
   const [opened, setOpened] = useState<(FileView & { seq: number | undefined }) | null>(null)
   const input = useRef<HTMLTextAreaElement>(null)
 
-  const onDraft = (change: Partial<SavedDraft>) => {
-    const next = { ...messaging.draft(place), ...change }
-    setDraft(next)
-    messaging.keepDraft(place, next)
-  }
+  useEffect(() => {
+    if (chosen !== null) input.current?.focus()
+  }, [chosen])
+
+  const onDraft = useCallback(
+    (change: Partial<SavedDraft>) => {
+      const next = { ...messaging.draft(place), ...change }
+      setDraft(next)
+      messaging.keepDraft(place, next)
+    },
+    [messaging, place],
+  )
   const urgency = draft.urgency ?? { priority: 'normal' }
-  // A name that arrives must not change the actions, because every message would render again.
-  const authorOf = useAuthorOf()
-  const latestAuthorOf = useRef(authorOf)
-  latestAuthorOf.current = authorOf
+  const drafting: ComposerMode =
+    draft.reply === undefined ? { kind: 'new' } : { kind: 'reply', message: draft.reply }
+  const mode = chosen?.kind === 'edit' ? chosen : drafting
   const actions = useMemo(
     () => ({
-      reply: (entry: AnyMessage) =>
-        setMode({
-          kind: 'reply',
-          message: refOf(entry),
-          author: latestAuthorOf.current(entry.from).displayName,
-          text: entry.body,
-          data: entry.data,
-        }),
+      reply: (entry: AnyMessage) => {
+        onDraft({ reply: refOf(entry) })
+        setChosen({ kind: 'reply' })
+      },
       edit: (entry: AnyMessage) => {
-        setMode({
+        setChosen({
           kind: 'edit',
           message: refOf(entry),
           text: entry.body,
@@ -89,7 +95,7 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
       open: (file: FileView, seq?: number) => setOpened({ ...file, seq }),
       jump,
     }),
-    [jump],
+    [jump, onDraft],
   )
   const attached = useUploads(messaging.uploads, place)
   const attach = (files: File[]) => {
@@ -119,27 +125,27 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
       if (error.message !== withdrawnText) toasts.failure(failureOf(error))
     },
   }
-  const change = async (edited: Extract<ComposerMode, { kind: 'edit' }>, text: string) => {
+  const change = async (edited: Edit, text: string) => {
     try {
       await messaging.edit(id, edited.message, text, told)
     } catch (error) {
       toasts.failure(failureOf(error))
       // Nothing that was typed is lost by a refusal.
-      setMode(edited)
+      setChosen(edited)
       setChanged(text)
     }
   }
-  const reply = mode.kind === 'reply' ? mode.message : (thread?.root ?? null)
+  const reply = draft.reply ?? thread?.root ?? null
   const threadOnly = thread !== undefined && !draft.alsoToChannel && !isTimeCritical(urgency)
   const send = (text: string) => {
-    setMode({ kind: 'new' })
+    setChosen(null)
     if (mode.kind === 'edit') {
       void change(mode, text)
       return
     }
     const body = text.trim() === '' ? fileNames(attached) : text
     messaging.send(id, { body, ...urgency, reply, threadOnly, place })
-    onDraft({ text: '', urgency: undefined, alsoToChannel: undefined })
+    onDraft({ ...noOptions, text: '' })
     onSent?.()
   }
   const sendFile = (file: File) => {
@@ -154,8 +160,7 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
       threadOnly,
       place: own,
     })
-    onDraft({ urgency: undefined, alsoToChannel: undefined, ...(text !== null && { text: '' }) })
-    setMode({ kind: 'new' })
+    onDraft({ ...noOptions, ...(text !== null && { text: '' }) })
     onSent?.()
   }
   const editLast = () => {
@@ -186,7 +191,7 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
           label={thread ? t`Reply in thread` : t`Message ${{ channel: title }}`}
           text={mode.kind === 'edit' ? changed : draft.text}
           urgency={draft.urgency}
-          onUrgency={(chosen) => onDraft({ urgency: chosen })}
+          onUrgency={(next) => onDraft({ urgency: next })}
           mode={mode}
           inputRef={input}
           autoFocus={autoFocus}
@@ -198,7 +203,7 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
           )}
           onText={mode.kind === 'edit' ? setChanged : (text) => onDraft({ text })}
           onSend={send}
-          onCancelMode={() => setMode({ kind: 'new' })}
+          onCancelMode={() => (mode.kind === 'edit' ? setChosen(null) : onDraft({ reply: undefined }))}
           onEditLast={editLast}
           onTyping={() => messaging.typing(id)}
         />

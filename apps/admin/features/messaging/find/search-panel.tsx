@@ -5,7 +5,8 @@ import { limits } from '@holdfast/api/contract/limits'
 import { parseSearchQuery, type QueryProblem } from '@holdfast/api/contract/search-query'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { useEffect, useRef, useState } from 'react'
+import { type KeyboardEvent, useEffect, useRef, useState } from 'react'
+import { isInputMethodKey } from '../../../components/chat/input-method.ts'
 import { showMessage } from '../../../components/chat/panel-address.ts'
 import { SidePanel } from '../../../components/chat/side-panel.tsx'
 import { useSettled } from '../../../components/hooks/use-settled.ts'
@@ -29,6 +30,17 @@ function putInAddress(query: string): void {
     return
   address.searchParams.set('q', query)
   changeQuery(address, { replace: true })
+}
+
+/** The arrow keys lead from the field through the results, unless the field's suggestions use them. */
+function moveThroughResults(event: KeyboardEvent<HTMLElement>): void {
+  const step = { ArrowDown: 1, ArrowUp: -1 }[event.key]
+  if (step === undefined || event.defaultPrevented || isInputMethodKey(event.nativeEvent)) return
+  const stops = [...event.currentTarget.querySelectorAll<HTMLElement>('[role=combobox], li > button:not(search *)')]
+  const next = stops[stops.indexOf(event.target as HTMLElement) + step]
+  if (next === undefined) return
+  event.preventDefault()
+  next.focus()
 }
 
 export function SearchPanel({ channel }: { channel: ChannelState | undefined }) {
@@ -59,7 +71,7 @@ export function SearchPanel({ channel }: { channel: ChannelState | undefined }) 
   const { field, list } = useCombobox(t`Suggestions`, text, useCompletions(text, destinations, change))
   const { words, problem } = parseSearchQuery(query)
   return (
-    <SidePanel title={t`Search`}>
+    <SidePanel title={t`Search`} onKeyDown={moveThroughResults}>
       <search className={css.top}>
         <form
           onSubmit={(event) => {

@@ -15,7 +15,7 @@ import { failureOf } from '../../../lib/errors.ts'
 import { noneWaiting } from '../../../live/live-state.ts'
 import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
 import { type AnyMessage, useQueuedPin } from './queued.tsx'
-import { ReplyQuote } from './quote.tsx'
+import { MessageQuote } from './quote.tsx'
 
 /** Pins a message for everybody in the channel, or unpins it; nothing for people who may not. */
 export function PinItem({ entry }: { entry: AnyMessage }) {
@@ -64,7 +64,7 @@ export function PinsButton({ channel, onJump }: { channel: ChannelState; onJump:
           <ul className={css.members} aria-label={t`Pinned messages`}>
             {pins.toReversed().map((message) => (
               <li key={JSON.stringify(message)}>
-                <ReplyQuote
+                <MessageQuote
                   channel={id}
                   message={message}
                   tabIndex={0}

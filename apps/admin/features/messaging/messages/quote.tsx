@@ -1,15 +1,13 @@
 'use client'
-import { isSameMessage, type MessageRef } from '@holdfast/api/client/queued'
+import type { MessageRef } from '@holdfast/api/client/queued'
 import type { TextOrigin } from '@holdfast/api/client/translation/frozen-entries'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { t } from '@lingui/core/macro'
-import { useQuery } from '@tanstack/react-query'
 import css from '../../../components/chat/messages.module.css'
 import { useAuthorOf } from '../../../live/people/use-authors.tsx'
-import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
 import { usePlainText } from '../rich-text/use-tree.ts'
-import { type AnyMessage, useRevised } from './queued.tsx'
 import { useIsThreadRoot } from './thread-links.tsx'
+import { useReferencedMessage } from './use-referenced-message.ts'
 
 interface Quoted extends TextOrigin {
   author: string
@@ -19,16 +17,20 @@ interface Quoted extends TextOrigin {
 
 interface QuoteProps {
   quoted: Quoted
+  /** A remark after the author, such as "(edited)". */
+  remark?: string | undefined
   /** Inside a message, which is reached by arrow keys, Tab passes over it. */
   tabIndex?: number
-  onJump?: () => void
+  onJump?: (() => void) | undefined
 }
 
-export function Quote({ quoted, tabIndex = -1, onJump }: QuoteProps) {
+export function Quote({ quoted, remark, tabIndex = -1, onJump }: QuoteProps) {
   const text = usePlainText({ ...quoted, body: quoted.text })
   const content = (
     <>
-      <strong dir="auto">{quoted.author}</strong>
+      <span>
+        <strong dir="auto">{quoted.author}</strong> {remark && <em>{remark}</em>}
+      </span>
       <span dir="auto">{text}</span>
     </>
   )
@@ -40,44 +42,43 @@ export function Quote({ quoted, tabIndex = -1, onJump }: QuoteProps) {
   )
 }
 
-interface ReplyQuoteProps {
+interface MessageQuoteProps {
   channel: string
   message: MessageRef
+  /** The sequence number of the reply that has this quote. */
+  replySeq?: number
+  /** The heading, given the author's name. The default is the name. */
+  heading?: (author: string) => string
   tabIndex?: number
-  onJump: (seq: number) => void
+  onJump?: (seq: number) => void
 }
 
-/** Quotes a message from the window or the site's queue, or fetches an older one. */
-export function ReplyQuote({ channel, message, tabIndex = -1, onJump }: ReplyQuoteProps) {
-  const messaging = useMessaging()
+/** Quotes a message's current text. A reply has answered an earlier text if the message was edited after it, so the quote says so. */
+export function MessageQuote({
+  channel,
+  message,
+  replySeq,
+  heading,
+  tabIndex = -1,
+  onJump,
+}: MessageQuoteProps) {
   const authorOf = useAuthorOf()
-  const isThreadRoot = useIsThreadRoot(message)
-  const seq = typeof message === 'number' ? message : undefined
-  const isQuoted = (each: AnyMessage) =>
-    typeof message === 'number' ? each.seq === message : isSameMessage(each, message)
-  const near = useLive<AnyMessage | undefined>(
-    (state) =>
-      state.conversations.get(channel)?.entries.find(isQuoted) ?? state.waiting.get(channel)?.find(isQuoted),
+  const { entry, placeholder } = useReferencedMessage(channel, message)
+  if (!entry) return <Quote quoted={{ author: t`Reply`, text: placeholder ?? '' }} />
+  const { seq, revision = 0 } = entry
+  const author = authorOf(entry.from).displayName
+  const editedText = replySeq === undefined ? t`(edited)` : t`(edited after this reply)`
+  return (
+    <Quote
+      quoted={{ ...entry, author: heading?.(author) ?? author, text: placeholder ?? entry.body }}
+      remark={placeholder === null && revision > (replySeq ?? 0) ? editedText : undefined}
+      tabIndex={tabIndex}
+      onJump={onJump && seq !== undefined ? () => onJump(seq) : undefined}
+    />
   )
-  const far = useQuery({
-    queryKey: ['entry', channel, seq],
-    queryFn: () => messaging.entry(channel, seq ?? 0),
-    enabled: near === undefined && seq !== undefined && !isThreadRoot,
-    staleTime: Number.POSITIVE_INFINITY,
-  })
-  const entry = useRevised(near ?? (seq === undefined ? null : far.data))
-  if (isThreadRoot) return null
-  if (entry === undefined)
-    return (
-      <Quote
-        quoted={{ author: t`Reply`, text: far.isError ? t`The message could not be loaded.` : t`Loading…` }}
-      />
-    )
-  if (entry === null)
-    return <Quote quoted={{ author: t`Reply`, text: t`This message is no longer available.` }} />
-  const text = entry.deleted === true ? t`This message was deleted.` : entry.body
-  const quoted = { ...entry, author: authorOf(entry.from).displayName, text }
-  const stored = entry.seq
-  if (stored === undefined) return <Quote quoted={quoted} />
-  return <Quote quoted={quoted} tabIndex={tabIndex} onJump={() => onJump(stored)} />
+}
+
+/** The quote in a reply. A thread shows its root already, so replies do not quote it there. */
+export function ReplyQuote(props: MessageQuoteProps) {
+  return useIsThreadRoot(props.message) ? null : <MessageQuote {...props} />
 }

@@ -2,7 +2,6 @@
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
-import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { IconButton } from '../../../components/chat/icon-button.tsx'
 import { showMessage } from '../../../components/chat/panel-address.ts'
@@ -12,7 +11,8 @@ import { channelTitle } from '../../../live/channels/channel-looks.tsx'
 import { preferencesOf } from '../../../live/channels/preferences.ts'
 import { useSetPreferences } from '../../../live/channels/use-preferences.ts'
 import { useAuthorOf } from '../../../live/people/use-authors.tsx'
-import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
+import { useLive } from '../../../live/use-messaging.tsx'
+import { useReferencedMessage } from '../messages/use-referenced-message.ts'
 import { usePlainText } from '../rich-text/use-tree.ts'
 import css from './saved.module.css'
 
@@ -57,25 +57,11 @@ export function SavedPanel() {
 
 function SavedMessage({ channel, seq }: { channel: ChannelState; seq: number }) {
   const { id } = channel
-  const messaging = useMessaging()
   const authorOf = useAuthorOf()
   const set = useSetPreferences()
-  const near = useLive((state) => state.conversations.get(id)?.entries.find((entry) => entry.seq === seq))
-  const far = useQuery({
-    queryKey: ['saved entry', id, seq],
-    queryFn: () => messaging.entry(id, seq),
-    enabled: near === undefined,
-    // The message may have been edited or deleted since the panel was last open.
-    gcTime: 0,
-  })
-  const entry = near ?? far.data
+  const { entry, placeholder } = useReferencedMessage(id, seq)
   const text = usePlainText(entry ?? noText)
   const isGone = entry === null || entry?.deleted === true
-  const absent = isGone
-    ? t`This message is no longer available.`
-    : far.isError
-      ? t`The message could not be loaded.`
-      : t`Loading…`
   return (
     <li>
       <button type="button" className={css.message} onClick={() => showMessage(id, isGone ? null : seq)}>
@@ -85,7 +71,7 @@ function SavedMessage({ channel, seq }: { channel: ChannelState; seq: number }) 
         </small>
         {entry && <bdi className={css.author}>{authorOf(entry.from).displayName}</bdi>}
         <span dir="auto" className={css.text}>
-          {entry && !isGone ? text.slice(0, shownCharacters).toWellFormed() : <i>{absent}</i>}
+          {placeholder === null ? text.slice(0, shownCharacters).toWellFormed() : <i>{placeholder}</i>}
         </span>
       </button>
       <IconButton

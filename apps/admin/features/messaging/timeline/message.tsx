@@ -73,7 +73,12 @@ function Content({ entry, active, actions, hasMarks }: MessageProps & { hasMarks
   return (
     <>
       {entry.target !== undefined && (
-        <ReplyQuote channel={entry.channel} message={entry.target} onJump={actions.jump} />
+        <ReplyQuote
+          channel={entry.channel}
+          message={entry.target}
+          replySeq={entry.seq}
+          onJump={actions.jump}
+        />
       )}
       {entry.priority && !isAlarmMessage(entry) && <PriorityLabel priority={entry.priority} />}
       <MessageAlarm entry={entry} tabIndex={active ? 0 : -1}>
