@@ -24,6 +24,7 @@ const looks = {
   archived: { isSubtle: true, text: t`Archived` },
   done: { text: t`Done` },
   refused: { status: 'danger', text: t`Refused` },
+  failed: { status: 'danger', text: t`Failed` },
   ok: { text: t`OK` },
   info: { status: 'info', text: t`Notice` },
   warning: { status: 'warning', text: t`Warning` },

@@ -55,7 +55,6 @@ export const securityHelp: Readonly<Record<SecurityFinding['check'], string>> = 
 export const alertTable = 'reference/alerts'
 export const dutyHelp = 'using/duty'
 export const maintenanceHelp = 'using/maintenance'
-export const backupTestHelp = 'operating/backup#test-a-backup'
 export const pagerHelp = 'using/phone'
 export const siteCertificateHelp = 'operating/site-certificate'
 export const sourceRulesHelp = 'operating/source-rules'
@@ -72,6 +71,7 @@ export const alertHelp: Readonly<Record<string, string>> = {
   'backup-copy-overdue': 'operating/backup-copies#copy-backups-to-a-server-or-another-node',
   'backup-missing': 'operating/backup#set-up-backups',
   'backup-target': 'operating/backup-copies#copy-backups-to-a-server-or-another-node',
+  'backup-test': 'operating/backup#test-a-backup',
   'restore-drill': 'operating/restore#restore-drill',
   'shared-address': 'operating/failover#set-a-shared-address',
   'shared-address-inputs': 'operating/failover#set-a-shared-address',

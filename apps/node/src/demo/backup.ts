@@ -63,8 +63,9 @@ export class DemoBackup {
     // A visitor may have replaced the key.
     if (recipient === null || !key.includes(recipient)) return
     await api.backups.test.mutate({ file, key })
-    const { failedTest } = await until(isIdle)
-    if (failedTest !== null) throw new Error(`The backup test failed. ${failedTest.message}`)
+    const { failedTest, incompleteTest } = await until(isIdle)
+    const problem = incompleteTest ?? failedTest
+    if (problem !== null) throw new Error(`The backup test failed. ${problem.message}`)
   }
 
   private async signIn() {

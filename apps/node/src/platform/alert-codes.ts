@@ -91,6 +91,11 @@ export const alertCodes = [
       "Check the [target's permissions and retention lock](../operating/backup-copies.md#copy-backups-to-a-server-or-another-node). Clears at the next copy.",
   },
   {
+    codes: ['backup-test'],
+    cause: 'A backup failed its [test](../operating/backup.md#test-a-backup).',
+    action: 'Create a new backup and test it. Clears when the failed backup or a newer one passes.',
+  },
+  {
     codes: ['bond-link:CARD'],
     cause: 'A card of a [bond](../operating/node-network.md#bond-cards) has no link.',
     action: 'Check the card, its cable and its switch.',

@@ -33,10 +33,17 @@ export const backupPayloads = {
     node: nodeId,
     result: fc.oneof(
       fc.record({ sha256: hash, index: fc.nat(), auditSeq: fc.nat() }),
-      fc.record({ fault: fc.constant('damaged'), lostFiles: fc.nat() }),
+      fc.record({ fault: fc.constantFrom('damaged', 'interrupted'), lostFiles: fc.nat() }),
     ),
+    backup: fc.record({ sha256: hash, index: fc.nat() }),
   }),
-  'backup.testFailed': fc.record({ file: line, fault: fc.constant('files-missing'), lostFiles: fc.nat() }),
+  'backup.testFailed': fc.record({
+    file: line,
+    sha256: hash,
+    index: fc.nat(),
+    fault: fc.constant('files-missing'),
+    lostFiles: fc.nat(),
+  }),
   'backup.copied': fc.record({
     file: line,
     sha256: hash,

@@ -36,6 +36,7 @@ const facilityCodes: ReadonlySet<string> = new Set([
   'audit-forwarding',
   'backup-copy-overdue',
   'backup-missing',
+  'backup-test',
   'built-in-program',
   'certificate-expiry',
   'device-offline',

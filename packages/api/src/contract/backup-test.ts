@@ -18,6 +18,9 @@ export const backupFaults = [
 
 export const backupTestFailedInput = z.object({
   file: z.string().min(1).max(255),
+  /** The checksum and the log index that the file states. */
+  sha256: z.string().regex(/^[0-9a-f]{64}$/),
+  index: z.int().min(0),
   fault: z.enum(backupFaults),
   /** The number of attached files that a restore would lack. */
   lostFiles: z.int().min(0),
@@ -39,8 +42,6 @@ export interface RunningBackupTest {
 export interface FailedBackupTest extends BackupTestFault {
   at: number
   file: string
-  /** The display name of the user who ran the test; null: unknown. */
-  by: string | null
   /** The cause and the next step. */
   message: string
   text?: NodeText | undefined

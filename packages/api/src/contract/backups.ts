@@ -162,11 +162,11 @@ export interface BackupStatus {
   running: BackupProgress | null
   /** The last attempt of this node since it started, when it failed. */
   failure: { at: number; message: string; text?: NodeText | undefined } | null
-  /** The newest backup of each node that made one. */
+  /** The newest backup of each node that made one. A backup that a test found damaged or forged does not count. */
   last: BackupMade[]
   /** Label of the USB stick that gets each new backup; null: this machine copies to none. */
   stickLabel: string | null
-  /** Null: none is known to be. */
+  /** Null: none is known to be. As in `last`, a damaged or forged backup does not count. */
   outside: BackupCopy | null
   /** The newest off-node copy: the creation time of its backup, and its location for display. */
   lastCopy: { at: number; location: string } | null
@@ -176,8 +176,12 @@ export interface BackupStatus {
   proven: { at: number; file: string; index: number; by: string | null } | null
   /** The test that this node is running. */
   testing: RunningBackupTest | null
-  /** The facility's latest test, if it failed. */
+  /** The newest backup that failed its test, until it or a newer backup passes one. */
   failedTest: FailedBackupTest | null
+  /** The facility's latest test, if the node could not complete it. It says nothing about the backup. */
+  incompleteTest: FailedBackupTest | null
+  /** Whether a backup that was created with the current key has passed a test. */
+  isKeyTested: boolean
 }
 
 export interface BackupFile {
@@ -194,8 +198,10 @@ export interface BackupFile {
   sha256: string
   /** Null: it is without files. */
   files: BackupContent | null
-  /** When it was decrypted and checked as a whole; null: never. */
+  /** When it was decrypted and checked as a whole; null: never, or it failed a later test. */
   provenAt: number | null
+  /** Its last completed test, if it failed. */
+  failedTest: FailedBackupTest | null
   /** One line why it cannot be used; null: its ends are where they have to be. */
   problem: string | null
 }

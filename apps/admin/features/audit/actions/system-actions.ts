@@ -130,6 +130,10 @@ export const systemActions: Record<string, ActionWords> = {
     title: t`Backup test failed`,
     meaning: t`The details show the file and the reason.`,
   },
+  'backup.test-incomplete': {
+    title: t`Backup test not completed`,
+    meaning: t`The node could not complete the test, so the backup keeps its previous result. The details show the reason.`,
+  },
   'backup.proven': {
     title: t`Backup restore tested`,
     meaning: t`The backup was decrypted with the backup key and fully verified. It can be restored.`,

@@ -1,5 +1,6 @@
 'use client'
 
+import type { FailedBackupTest } from '@holdfast/api/contract/backup-test'
 import { type BackupFile, type BackupStatus, contentText } from '@holdfast/api/contract/backups'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -10,6 +11,7 @@ import { BusyButton } from '../../../components/busy-button.tsx'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
+import { StatusLabel } from '../../../components/status-label.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { downloadFrom } from '../../../lib/download.ts'
@@ -20,7 +22,7 @@ import { RenderedText } from '../../../live/use-node-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { TestDialog } from './test-dialog.tsx'
 
-const columnsOf = ({ failedTest }: BackupStatus): Column<BackupFile>[] => [
+const columns: Column<BackupFile>[] = [
   {
     key: 'age',
     title: t`Age`,
@@ -59,7 +61,7 @@ const columnsOf = ({ failedTest }: BackupStatus): Column<BackupFile>[] => [
     key: 'proven',
     title: t`Restore tested`,
     cell: (row) =>
-      row.problem ?? (row.file === failedTest?.file ? t`Failed` : <RelativeTime at={row.provenAt} />),
+      row.problem ?? (row.failedTest ? <StatusLabel status="failed" /> : <RelativeTime at={row.provenAt} />),
     sort: (row) => row.provenAt,
     modifier: 'breakWord',
   },
@@ -83,10 +85,6 @@ const buttonColumn = (
     ),
 })
 
-const downloadColumn = buttonColumn('download', t`Download`, (row) =>
-  downloadFrom(paths.backup(row.file), row.file),
-)
-
 const technicalColumns: Column<BackupFile>[] = [
   { key: 'file', title: t`File`, cell: (row) => row.file, modifier: 'breakWord' },
   { key: 'index', title: t`Log index`, cell: (row) => formatNumber(row.index), sort: (row) => row.index },
@@ -104,6 +102,12 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
   const may = useAllowed()
   const [asked, setAsked] = useState<BackupFile | null>(null)
   const [tested, setTested] = useState<BackupFile | null>(null)
+  const [doubted, setDoubted] = useState<{ test: FailedBackupTest; start: () => void } | null>(null)
+  const download = ({ file, failedTest }: BackupFile, query = '') => {
+    const start = () => downloadFrom(paths.backup(file) + query, file)
+    if (failedTest) setDoubted({ test: failedTest, start })
+    else start()
+  }
   const isRunning = running !== null
   const newest = status.last[0]?.sha256
   // biome-ignore lint/correctness/useExhaustiveDependencies: the list changes when one begins, ends or is made elsewhere
@@ -144,11 +148,11 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
         <DataTable
           label={t`Backups`}
           columns={[
-            ...columnsOf(status),
+            ...columns,
             ...(may('backups.test')
               ? [buttonColumn('test', t`Test`, setTested, Boolean(status.testing))]
               : []),
-            ...(may('backups.download') ? [downloadColumn] : []),
+            ...(may('backups.download') ? [buttonColumn('download', t`Download`, download)] : []),
           ]}
           rows={list.data?.files}
           rowKey={(row) => row.file}
@@ -157,7 +161,7 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
               ? [
                   {
                     title: t`Download without files`,
-                    onClick: () => downloadFrom(`${paths.backup(row.file)}?files=no`, row.file),
+                    onClick: () => download(row, '?files=no'),
                   },
                 ]
               : []),
@@ -184,6 +188,17 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
         </StackItem>
       )}
       {tested !== null && <TestDialog backup={tested} onClose={() => setTested(null)} />}
+      {doubted !== null && (
+        <ConfirmDialog
+          title={t`Download a backup that failed its test?`}
+          confirm={t`Download`}
+          isDanger
+          run={async () => doubted.start()}
+          onClose={() => setDoubted(null)}
+        >
+          <RenderedText text={doubted.test.text ?? doubted.test.message} />
+        </ConfirmDialog>
+      )}
       {asked !== null && (
         <ConfirmDialog
           title={t`Delete this backup?`}

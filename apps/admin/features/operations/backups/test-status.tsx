@@ -1,6 +1,6 @@
 'use client'
 
-import { type RestoreStep, restoreSteps } from '@holdfast/api/contract/backup-test'
+import { type FailedBackupTest, type RestoreStep, restoreSteps } from '@holdfast/api/contract/backup-test'
 import type { BackupStatus } from '@holdfast/api/contract/backups'
 import { ph, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -18,8 +18,9 @@ const stepTitles: Record<RestoreStep, string> = {
   audit: t`Testing the backup: verifying the audit log`,
 }
 
-/** The running test, the latest successful one, and a failure after it. A node before 0.5.0 reports only the successful one. */
-export function TestStatus({ status: { testing, failedTest, proven, last } }: { status: BackupStatus }) {
+/** The latest successful test, the running or incomplete one, and an open failure. A node before 0.5.0 reports only the first. */
+export function TestStatus({ status }: { status: BackupStatus }) {
+  const { testing, failedTest, incompleteTest, isKeyTested, proven, last } = status
   return (
     <div role="status" aria-label={t`Backup test`}>
       {proven !== null ? (
@@ -27,6 +28,17 @@ export function TestStatus({ status: { testing, failedTest, proven, last } }: { 
       ) : (
         last.length > 0 && <p className="hf-gap-below">{t`No backup has passed a test yet.`}</p>
       )}
+      {proven !== null && isKeyTested === false && (
+        <Alert
+          className="hf-gap-below"
+          variant="warning"
+          isInline
+          title={t`No backup has passed a test with the current key`}
+        >
+          {t`Test a backup that was created after the key changed.`}
+        </Alert>
+      )}
+      {failedTest && <Problem variant="danger" title={t`A backup failed its test`} test={failedTest} />}
       {testing ? (
         <Progress
           className="hf-gap-below"
@@ -34,18 +46,24 @@ export function TestStatus({ status: { testing, failedTest, proven, last } }: { 
           value={Math.round((restoreSteps.indexOf(testing.step) / restoreSteps.length) * 100)}
         />
       ) : (
-        failedTest && (
-          <Alert className="hf-gap-below" variant="danger" isInline title={t`The last backup test failed`}>
-            <p>
-              <RenderedText text={failedTest.text ?? failedTest.message} />
-            </p>
-            <p className="hf-subtle">
-              {failedTest.file} · <RelativeTime at={failedTest.at} />
-            </p>
-          </Alert>
+        incompleteTest && (
+          <Problem variant="info" title={t`Backup test not completed`} test={incompleteTest} />
         )
       )}
     </div>
+  )
+}
+
+function Problem({ test, ...alert }: { variant: 'danger' | 'info'; title: string; test: FailedBackupTest }) {
+  return (
+    <Alert className="hf-gap-below" isInline {...alert}>
+      <p>
+        <RenderedText text={test.text ?? test.message} />
+      </p>
+      <p className="hf-subtle">
+        {test.file} · <RelativeTime at={test.at} />
+      </p>
+    </Alert>
   )
 }
 

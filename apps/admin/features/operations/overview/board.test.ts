@@ -16,7 +16,7 @@ const node = (name: string, kind: string, state = 'online') => ({
 const backups = {
   settings: { recipient: 'age1', schedule: { kind: 'daily', at: '02:30' } },
   last: [{ at: now - 3 * hourMs }],
-  lastCopy: { at: now, location: 'nas.internal' },
+  outside: { createdAt: now - 5 * hourMs, to: 'smb', place: 'nas.internal' },
 }
 const status = {
   nodeName: 'one',
@@ -48,9 +48,16 @@ const verdict = (change: object = {}) => verdictOf(tilesOf(change), problems(cha
 const cluster = (...states: string[]) => ({ nodes: states.map((state, n) => node(`n${n}`, 'member', state)) })
 const grave = { level: 'alert' }
 
-test('a recent copy off the machine makes the board green, and its location is shown', () => {
+test('a recent copy off the machine makes the board green, and its own age and location are shown', () => {
   expect(verdict()).toMatchObject({ look: 'success', title: 'Healthy' })
-  expect(tile('backup')).toMatchObject({ value: '3 h ago', detail: 'Copy: nas.internal' })
+  expect(tile('backup')).toMatchObject({
+    value: '3 h ago',
+    detail: 'Off-node copy: 5 h ago, on nas.internal',
+  })
+  const outside = { ...backups.outside, to: 'download', by: 'wanda' }
+  expect(tile('backup', { backups: { ...backups, outside } })?.detail).toBe(
+    'Off-node copy: 5 h ago, downloaded by wanda',
+  )
 })
 
 test.each<[string, object, NodeAlert[]]>([
@@ -60,10 +67,11 @@ test.each<[string, object, NodeAlert[]]>([
     { backups: { ...backups, last: [] } },
     [alert('backup', grave), alert('backup-missing')],
   ],
-  ['no copy', { backups: { ...backups, lastCopy: null } }, [alert('backup-stick')]],
+  ['only a damaged backup', { backups: { ...backups, last: [], failedTest: {} } }, [alert('backup-test')]],
+  ['no copy', { backups: { ...backups, outside: null } }, [alert('backup-stick')]],
   [
     'a copy that has missed a whole run',
-    { backups: { ...backups, lastCopy: { at: now - 49 * hourMs, location: 'nas' } } },
+    { backups: { ...backups, outside: { ...backups.outside, createdAt: now - 49 * hourMs } } },
     [alert('backup-copy'), alert('backup-copy-overdue')],
   ],
   ['a full disk', { status: { ...status, diskFreeBytes: 4 } }, [alert('disk')]],
@@ -100,7 +108,7 @@ test.each<[string, object, NodeAlert[]]>([
 })
 
 test('different problems stay apart', () => {
-  const change = { status: { ...status, diskFreeBytes: 15 }, backups: { ...backups, lastCopy: null } }
+  const change = { status: { ...status, diskFreeBytes: 15 }, backups: { ...backups, outside: null } }
   const alerts = [alert('disk', { node: 'two' }), alert('backup')]
   expect(problems(change, alerts).map(({ code, nodes }) => [code, ...nodes])).toEqual([
     ['disk', 'two'],
@@ -132,11 +140,9 @@ test('an overdue alarm leads the verdict, and stands for one alert of its channe
   expect(left.map(({ code }) => code)).toEqual(['alarm-unanswered:pumps:2', 'alarm-unanswered:gate:3'])
 })
 
-test('a channel that rings nobody and a damaged backup are warnings, but an interrupted test is not', () => {
+test('a channel that rings nobody is a warning', () => {
   expect(tile('reach')).toMatchObject({ value: '3 of 9', findings: [] })
   expect(verdict({ alarms: { ...alarms, silentChannels: list(1) } }).look).toBe('warning')
-  expect(verdict({ backups: { ...backups, failedTest: { fault: 'damaged' } } }).look).toBe('warning')
-  expect(verdict({ backups: { ...backups, failedTest: { fault: 'interrupted' } } }).look).toBe('success')
 })
 
 test('an unanswered question is not green', () =>

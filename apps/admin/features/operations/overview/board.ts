@@ -1,12 +1,12 @@
 /** The tiles of the status board, derived from what the nodes report. */
 import type { AlarmHealthView } from '@holdfast/api/contract/alarm-health'
-import { backupFaults } from '@holdfast/api/contract/backup-test'
-import type { BackupSchedule, BackupStatus } from '@holdfast/api/contract/backups'
+import type { BackupCopy, BackupSchedule, BackupStatus } from '@holdfast/api/contract/backups'
 import type { StatusView } from '@holdfast/api/contract/overview'
 import { plural, t } from '@lingui/core/macro'
 import { formatAge, formatBytes, formatDate, formatNumber } from '../../../lib/format.ts'
-import { backupTestHelp, pagerHelp } from '../../../lib/help.ts'
+import { pagerHelp } from '../../../lib/help.ts'
 import { paths } from '../../../lib/paths.ts'
+import { shownName } from '../../../lib/text/shown-name.ts'
 import type { NodeRow } from '../../cluster/node/use-nodes.ts'
 import type { Finding } from './problems.ts'
 
@@ -23,7 +23,7 @@ export interface Tile {
 }
 
 type Reading = Pick<Tile, 'value' | 'detail' | 'findings'>
-type Backups = Pick<BackupStatus, 'settings' | 'last' | 'lastCopy' | 'failedTest'>
+type Backups = Pick<BackupStatus, 'settings' | 'last' | 'outside' | 'failedTest'>
 
 export interface BoardFacts {
   status: Pick<
@@ -85,35 +85,35 @@ function sitesReading(sites: NodeRow[]): Reading {
 const overdueMs = (schedule: BackupSchedule): number =>
   2 * Math.max(24, schedule.kind === 'hours' ? schedule.every : 24) * hourMs
 
+/** The copy has its own age, because it may be of an older backup than the last one. */
+function copyText({ createdAt, to, place, by }: BackupCopy, now: number): string {
+  const age = formatAge(createdAt, now)
+  if (to === 'download') return t`Off-node copy: ${age}, downloaded by ${{ name: shownName(by) }}`
+  return to === 'stick'
+    ? t`Off-node copy: ${age}, on the USB stick ${{ label: place }}`
+    : t`Off-node copy: ${age}, on ${{ location: place }}`
+}
+
 /** The data is protected only by a recent backup that is not on the machine that it was taken from. */
-function backupReading({ settings, last, lastCopy, failedTest }: Backups, now: number): Reading {
+function backupReading({ settings, last, outside, failedTest }: Backups, now: number): Reading {
   const newestAt = Math.max(0, ...last.map(({ at }) => at))
   if (newestAt === 0) {
     const [detail, message] =
       settings.recipient === null
         ? [t`No backup key yet`, t`The facility has no backup. Create a backup key to start daily backups.`]
         : [t`No backup has been created`, t`The facility has no backup. Create one now.`]
-    return { value: t`Never`, detail, findings: [warning('backup-missing', message)] }
+    const findings = [warning('backup-missing', message)]
+    return failedTest
+      ? { value: t`None`, detail: t`A backup failed its test`, findings }
+      : { value: t`Never`, detail, findings }
   }
-  const findings: Finding[] = []
-  // A test that the node could not complete says nothing about the backup.
-  if (backupFaults.some((fault) => fault === failedTest?.fault))
-    findings.push({ ...warning('backup-test', t`The last backup test failed.`), help: backupTestHelp })
-  const isRecent = lastCopy !== null && now - lastCopy.at <= overdueMs(settings.schedule)
-  if (!isRecent)
-    findings.push(
-      warning(
-        'backup-copy-overdue',
-        t`No recent backup is stored off this machine. A disk failure or fire could destroy all messages.`,
-      ),
-    )
-  const detail =
-    lastCopy === null
-      ? t`No copy off this machine`
-      : isRecent
-        ? t`Copy: ${{ location: lastCopy.location }}`
-        : t`Newest copy off this machine: ${{ date: formatDate(lastCopy.at) }}`
-  return { value: formatAge(newestAt, now), detail, findings }
+  const isRecent = outside !== null && now - outside.createdAt <= overdueMs(settings.schedule)
+  const message = t`No recent backup is stored off this machine. A disk failure or fire could destroy all messages.`
+  return {
+    value: formatAge(newestAt, now),
+    detail: outside === null ? t`No copy off this machine` : copyText(outside, now),
+    findings: isRecent ? [] : [warning('backup-copy-overdue', message)],
+  }
 }
 
 function diskReading({ diskFreeBytes, diskTotalBytes, nodeName }: BoardFacts['status']): Reading {

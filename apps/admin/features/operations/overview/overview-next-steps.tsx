@@ -32,9 +32,22 @@ export function OverviewNextSteps({ status }: { status: StatusView }) {
   const { host = null, isSiteName = false } = useQuery(trpc.setup.state.queryOptions()).data ?? {}
   const enabled = status.mode === 'cluster' && may('sharedAddress.set')
   const shared = useQuery(trpc.sharedAddress.get.queryOptions(undefined, { enabled })).data
+  const backups = useQuery(trpc.backups.status.queryOptions()).data
+  const alerts = useQuery(
+    trpc.alerts.config.queryOptions(undefined, { enabled: may('alerts.saveRule') }),
+  ).data
   const pageHost = window.location.hostname
-  const lacksSharedAddress = shared?.address === null
-  const steps = nextSteps({ status, may, marked, host, pageHost, isSiteName, lacksSharedAddress })
+  const steps = nextSteps({
+    status,
+    may,
+    marked,
+    host,
+    pageHost,
+    isSiteName,
+    lacksSharedAddress: shared?.address === null,
+    lacksBackupTest: backups?.isKeyTested === false && backups.last.length > 0,
+    lacksAlertRule: alerts?.rules.length === 0,
+  })
   if (steps.length === 0) return null
   return (
     <Card isCompact>

@@ -27,7 +27,7 @@ export interface Problem extends Omit<Report, 'node'> {
 
 /** The causes of each symptom. A cause counts on the symptom's node, or on any node if either concerns the whole facility. */
 const causes: Record<string, string[]> = {
-  'backup-missing': ['backup'],
+  'backup-missing': ['backup', 'backup-test'],
   'backup-copy-overdue': ['backup-copy', 'backup-stick', 'backup'],
   'device-offline': ['devices-offline'],
   'node-unreachable': ['quorum', 'line', 'unfit', 'etcd'],

@@ -169,7 +169,8 @@ async function list(flags: ListFlags): Promise<void> {
       { title: 'index', value: (row) => row.index, right: true },
       {
         title: 'restore tested',
-        value: (row) => row.problem ?? (row.provenAt === null ? untested : `${age(row.provenAt)} ago`),
+        value: ({ problem, failedTest, provenAt }) =>
+          problem ?? (failedTest ? 'failed' : provenAt === null ? untested : `${age(provenAt)} ago`),
       },
     ],
     empty: `There are no backups in ${folder}.`,
@@ -210,6 +211,10 @@ async function status(flags: NodeFlags): Promise<void> {
         `The test of ${view.failedTest.file} failed ${age(view.failedTest.at)} ago. ${view.failedTest.message}`,
       ),
     )
+  if (view.incompleteTest)
+    print(`The test of ${view.incompleteTest.file} was not completed. ${view.incompleteTest.message}`)
+  if (view.proven !== null && view.isKeyTested === false)
+    print('No backup has passed a test with the current key.')
   if (view.failure !== null) print(red(`Failed ${age(view.failure.at)} ago: ${view.failure.message}`))
 }
 

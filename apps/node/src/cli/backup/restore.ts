@@ -306,9 +306,10 @@ async function recordFailure(
   fault: BackupTestFault,
   { file, flags }: { file: string; flags: VerifyFlags },
 ): Promise<void> {
-  const failure = backupTestFailedInput.safeParse({ file: basename(file), ...fault })
   const { readHead } = await import('../../services/operations/backup/read-backup.ts')
   const head = await readHead(file).catch(() => null)
+  const backup = { file: basename(file), sha256: head?.sha256, index: head?.about.index }
+  const failure = backupTestFailedInput.safeParse({ ...backup, ...fault })
   if (failure.success && head !== null && (await loadProfile(flags.profile))?.token != null)
     await record(head.about.facility, flags, (backups) => backups.testFailed.mutate(failure.data))
 }

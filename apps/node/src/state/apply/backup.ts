@@ -1,6 +1,10 @@
-/** What the state knows of backups: settings, the newest of each node, and what was proven. */
+/** What the state knows of backups: settings, the newest of each node, and the result of each backup's last test. */
 
-import type { BackupTestFault } from '@holdfast/api/contract/backup-test'
+import {
+  type BackupTestFailedInput,
+  type BackupTestFault,
+  backupFaults,
+} from '@holdfast/api/contract/backup-test'
 import type {
   BackupCopy,
   BackupMade,
@@ -27,7 +31,19 @@ export const isBeingTested = (
 ): boolean =>
   Object.entries(settings.get('backup-tests')).some(([node, tested]) => tested === file && nodes.has(node))
 
-/** Proofs that are kept: more than a facility keeps backups. */
+export type BackupIdentity = Pick<BackupProofInput, 'file' | 'sha256' | 'index'>
+
+/** A copy may have another name, and damage may alter the checksum that a file states. */
+export const isSameBackup = (a: BackupIdentity, b: BackupIdentity): boolean =>
+  a.sha256 === b.sha256 || (a.file === b.file && a.index === b.index)
+
+/** Whether a test found that nothing can be restored from the backup. One that only lacks attached files is still usable. */
+export const isUnusable = ({ settings }: Pick<Directory, 'settings'>, backup: BackupIdentity): boolean =>
+  settings
+    .get('backup-failures')
+    .some((each) => isSameBackup(each, backup) && (each.fault === 'damaged' || each.fault === 'forged'))
+
+/** Proofs that are kept, and as many failures: more than a facility keeps backups. */
 export const keptProofs = 200
 
 type Change = Omit<BackupSettingsInput, 'version'> & { recipient?: string }
@@ -92,6 +108,16 @@ const proven: Handler<BackupProofInput> = (applying, p, actor) => {
   const all = Object.entries({ ...known, [p.sha256]: { at: applying.at, file: p.file, index: p.index } })
   const newest = all.toSorted(([, a], [, b]) => b.at - a.at).slice(0, keptProofs)
   storeSetting(applying, 'backup-proofs', Object.fromEntries(newest))
+  const failures = applying.directory.settings.get('backup-failures')
+  // Versions before 0.5 apply this command too, and have no such setting.
+  if (failures.length > 0)
+    storeSetting(
+      applying,
+      'backup-failures',
+      failures
+        .filter((each) => !isSameBackup(each, p))
+        .map((each) => (each.index <= p.index ? { ...each, isSuperseded: true } : each)),
+    )
   applying.audit(actor, {
     action: 'backup.proven',
     target: p.sha256.slice(0, 16),
@@ -104,34 +130,40 @@ const testStarted: Handler<{ node: string; file: string }> = (applying, { node, 
   applying.audit(actor, { action: 'backup.test-started', target: node, detail: { file } })
 }
 
-const testFailed: Handler<BackupTestFault & { file: string }> = (
-  applying,
-  { file, fault, lostFiles },
-  actor,
-) => {
-  applying.audit(actor, {
-    action: 'backup.test-failed',
-    target: 'facility',
-    detail: { file, fault, lostFiles },
-  })
+const testFailed: Handler<BackupTestFailedInput> = (applying, p, actor) => {
+  const others = applying.directory.settings.get('backup-failures').filter((each) => !isSameBackup(each, p))
+  const failure = { ...p, at: applying.at, isSuperseded: false }
+  storeSetting(applying, 'backup-failures', [failure, ...others].slice(0, keptProofs))
+  applying.audit(actor, { action: 'backup.test-failed', target: p.sha256.slice(0, 16), detail: { ...p } })
 }
 
 export type TestResult = BackupTestFault | Omit<BackupProofInput, 'file'>
 
+export interface TestEnd {
+  result: TestResult
+  /** Absent after a restart, which leaves only the file's name. */
+  backup?: Omit<BackupIdentity, 'file'>
+}
+
 /** Does nothing if the node is testing no file, so that a retry records the result once. */
-const testEnded: Handler<{ node: string; result: TestResult }> = (applying, { node, result }, actor) => {
+const testEnded: Handler<TestEnd & { node: string }> = (applying, { node, result, backup }, actor) => {
   const { [node]: file, ...others } = applying.directory.settings.get('backup-tests')
   if (file === undefined) return
   storeSetting(applying, 'backup-tests', others)
-  if ('fault' in result) testFailed(applying, { file, ...result }, actor)
-  else proven(applying, { file, ...result }, actor)
+  if (!('fault' in result)) return proven(applying, { file, ...result }, actor)
+  const fault = backupFaults.find((each) => each === result.fault)
+  if (fault !== undefined && backup !== undefined)
+    return testFailed(applying, { file, ...backup, ...result, fault }, actor)
+  // A fault of the node says nothing about the backup, which keeps its previous result.
+  applying.audit(actor, { action: 'backup.test-incomplete', target: node, detail: { file, ...result } })
 }
 
 /** A backup is outside the machine that made it; the newest such one is kept. */
 const copied: Handler<Omit<BackupCopy, 'at' | 'by'>> = (applying, p, actor) => {
   const known = applying.directory.settings.get('backup-outside')
   // One that is dated ahead would hide how old all later ones are.
-  if (known === null || known.createdAt <= p.createdAt || known.createdAt > applying.at)
+  const isNewest = known === null || known.createdAt <= p.createdAt || known.createdAt > applying.at
+  if (isNewest && !isUnusable(applying.directory, p))
     storeSetting(applying, 'backup-outside', { ...p, at: applying.at, by: actor.name })
   applying.audit(actor, {
     action: 'backup.copied',

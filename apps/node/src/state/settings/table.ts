@@ -3,6 +3,7 @@
 import { alarmTemplate, escalationRepeat } from '@holdfast/api/contract/alarm-policy'
 import { forwardingFailure, logServer } from '@holdfast/api/contract/audit-forwarding'
 import { backupTargetSchema } from '@holdfast/api/contract/backup-target'
+import { backupTestFailedInput } from '@holdfast/api/contract/backup-test'
 import { backupCopy, backupMade, backupSettingsInput } from '@holdfast/api/contract/backups'
 import { certificateView } from '@holdfast/api/contract/certificate'
 import { ldapConfig } from '@holdfast/api/contract/ldap'
@@ -159,6 +160,11 @@ export const settingsByKey = {
   'backup-made': map(backupMade),
   /** Verified backups, by the file's SHA-256. */
   'backup-proofs': map(z.object({ at: time, file: text, index: z.int() })),
+  /** The backups whose last completed test failed, the latest result first. `isSuperseded`: a newer backup has passed since. */
+  'backup-failures': setting(
+    z.array(backupTestFailedInput.extend({ at: time, isSuperseded: z.boolean() })),
+    [],
+  ),
   /** The file that each node is testing, by node ID. No node prunes it meanwhile. */
   'backup-tests': map(text),
   'backup-outside': optional(backupCopy),

@@ -4,7 +4,6 @@ import { join } from 'node:path'
 import type { BackupList } from '@holdfast/api/contract/backups'
 import { syncFolder } from '../../../platform/files.ts'
 import { removeGently } from '../../../platform/gentle-removal.ts'
-import type { Setting } from '../../../state/settings/table.ts'
 import { contentOf, filesFolder } from './backup-files.ts'
 import { type About, backupBounds, backupSuffix, isNodeCopy, laterFirst } from './format.ts'
 import { readHead } from './read-backup.ts'
@@ -44,35 +43,30 @@ export async function publish(folder: string, temporary: string, name: string): 
 }
 
 /** What the folder holds, the newest first. Files that cannot be read are listed with the reason. */
-export async function listBackups(
-  folder: string,
-  proofs: Setting<'backup-proofs'> = {},
-): Promise<BackupList> {
+export async function listBackups(folder: string): Promise<BackupList> {
   const names = (await namesIn(folder)).filter((name) => name.endsWith(backupSuffix) && !name.startsWith('.'))
   const looked = names.toSorted().toReversed().slice(0, backupBounds.listFiles)
-  const files = await Promise.all(looked.map((name) => describe(folder, name, proofs)))
+  const files = await Promise.all(looked.map((name) => describe(folder, name)))
   files.sort((a, b) => b.createdAt - a.createdAt || (a.file < b.file ? 1 : -1))
   return { folder, files, leftOut: names.length - looked.length }
 }
 
-async function describe(
-  folder: string,
-  file: string,
-  proofs: Setting<'backup-proofs'>,
-): Promise<BackupList['files'][number]> {
+/** Only the facility's state has the results of tests. */
+const untested = { provenAt: null, failedTest: null }
+
+async function describe(folder: string, file: string): Promise<BackupList['files'][number]> {
   try {
     const path = join(folder, file)
     const head = await readHead(path)
     const { about, bytes, sha256 } = head
     const { facility, node, version, createdAt, index, recipient, signed } = about
-    const provenAt = proofs[sha256]?.at ?? null
     const facts = { facility, nodeName: node.name, version, createdAt, index, recipient, signed, sha256 }
     const files = contentOf(path, head)
-    return { file, bytes, ...facts, files, provenAt, problem: null }
+    return { file, bytes, ...facts, files, ...untested, problem: null }
   } catch (error) {
     const unknown = { facility: '', nodeName: '', version: '', createdAt: 0, index: 0, signed: false }
     const problem = (error as Error).message
-    return { file, bytes: 0, ...unknown, recipient: '', sha256: '', files: null, provenAt: null, problem }
+    return { file, bytes: 0, ...unknown, recipient: '', sha256: '', files: null, ...untested, problem }
   }
 }
 

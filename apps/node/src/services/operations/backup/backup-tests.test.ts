@@ -13,7 +13,7 @@ import { hashesIn, TestFacility } from './backup-fixture.ts'
 import { BackupTests, type BackupTestsOptions } from './backup-tests.ts'
 import { KeptBackups } from './kept-backups.ts'
 import { newRecoveryKey, type RecoveryKey } from './recovery-key.ts'
-import { latestTests } from './test-history.ts'
+import { testStatus } from './test-history.ts'
 
 let facility: TestFacility
 let log: TestLog
@@ -47,7 +47,8 @@ afterAll(async () => {
 
 const workFolder = () => join(facility.dataDir, 'backup-test')
 const backUp = async () => (await facility.create({ createdAt: Date.UTC(2026, 2, ++day) })).file
-const failedTest = () => latestTests(log.db, log.directory).failed
+const status = () => testStatus(log.db, log.directory)
+const failedTest = () => status().failedTest
 const actions = () =>
   log.db.prepare("SELECT action FROM audit_event WHERE action LIKE 'backup.%' ORDER BY seq").pluck().all()
 
@@ -62,6 +63,7 @@ function service({
   const tests = new BackupTests(
     {
       ...{ db, directory, proposer, clock, logger, restore },
+      log: { index: Number.MAX_SAFE_INTEGER },
       folder: folder as BackupTestsOptions['folder'],
       liveQueries: { changed: () => {} },
     },
@@ -131,7 +133,7 @@ test('too little disk space is found by the estimate, or else by the restore bef
   await service({
     restore: (request, running) => prepareBeside({ ...request, reserveBytes: sparseBytes }, running),
   }).run(file)
-  expect(failedTest()).toMatchObject({ file, fault: 'disk-full' })
+  expect(status()).toMatchObject({ failedTest: null, incompleteTest: { file, fault: 'disk-full' } })
 })
 
 test('after a restart, the decrypted copy is deleted and the test is recorded as interrupted', async () => {
@@ -144,7 +146,7 @@ test('after a restart, the decrypted copy is deleted and the test is recorded as
   const { tests } = service()
   tests.start()
   await tests.recordLeftover()
-  expect(failedTest()).toMatchObject({ file, fault: 'interrupted' })
+  expect(status()).toMatchObject({ failedTest: null, incompleteTest: { file, fault: 'interrupted' } })
   expect(isBeingTested(log.directory, file)).toBe(false)
 })
 

@@ -11,20 +11,26 @@
 import { rmSync } from 'node:fs'
 import { mkdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { BackupTestFault, RestoreStep, RunningBackupTest } from '@holdfast/api/contract/backup-test'
+import type {
+  BackupTestFailedInput,
+  BackupTestFault,
+  RestoreStep,
+  RunningBackupTest,
+} from '@holdfast/api/contract/backup-test'
 import type { BackupTestInput } from '@holdfast/api/contract/backups'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { sizeText } from '@holdfast/api/contract/size-text'
 import type Database from 'better-sqlite3'
 import type { DataFolder } from '../../../data/data-folder.ts'
+import type { Log } from '../../../log/log.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { diskBounds, diskSpace } from '../../../platform/disk.ts'
 import { removeGently } from '../../../platform/gentle-removal.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
-import type { TestResult } from '../../../state/apply/backup.ts'
+import type { TestEnd, TestResult } from '../../../state/apply/backup.ts'
 import { type Actor, systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import type { KeptBackup, KeptBackups } from './kept-backups.ts'
@@ -41,6 +47,7 @@ export interface BackupTestsOptions {
   db: Database.Database
   directory: Directory
   proposer: Proposer
+  log: Pick<Log, 'index'>
   /** Restores a backup into an empty folder, in another thread. Its errors have a `testFault`. */
   restore: (
     request: {
@@ -72,7 +79,7 @@ export class BackupTests {
   #running: RunningBackupTest | null = null
   /** Set from the arrival of a request until its test has ended. */
   #work: Promise<void> | null = null
-  #unrecorded: { result: TestResult; actor: Actor } | null = null
+  #unrecorded: (TestEnd & { actor: Actor }) | null = null
 
   constructor(options: BackupTestsOptions, kept: Pick<KeptBackups, 'find'>) {
     this.#o = options
@@ -133,10 +140,27 @@ export class BackupTests {
     onStarted(test)
     const result = await this.#restore({ file: backup.path, key, allowUnsigned }, test)
     if (this.#abort.signal.aborted) return
-    this.#unrecorded = { result, actor }
+    this.#unrecorded = {
+      result,
+      actor,
+      backup: { sha256: backup.sha256, index: this.#plausible(backup.about.index) },
+    }
     await this.#record().catch((err: Error) =>
       logger.warn({ err, file }, 'the result of a backup test is not recorded yet'),
     )
+  }
+
+  /** Records that a backup failed a test on another computer. */
+  async recordFailure(failure: BackupTestFailedInput, actor: Actor): Promise<void> {
+    await this.#o.proposer.propose('backup.testFailed', actor, {
+      ...failure,
+      index: this.#plausible(failure.index),
+    })
+  }
+
+  /** A forged backup, or one from before a restore, may state a log index that no new backup would reach. */
+  #plausible(index: number): number {
+    return Math.min(index, this.#o.log.index)
   }
 
   async #restore(
@@ -202,8 +226,8 @@ export class BackupTests {
     const { directory, proposer, folder } = this.#o
     const { nodeId: node } = folder.identity
     if (this.#unrecorded === null && directory.settings.get('backup-tests')[node] === undefined) return
-    const { result, actor } = this.#unrecorded ?? interrupted
-    await proposer.propose('backup.testEnded', actor, { node, result })
+    const { actor, ...end } = this.#unrecorded ?? interrupted
+    await proposer.propose('backup.testEnded', actor, { node, ...end })
     this.#unrecorded = null
   }
 

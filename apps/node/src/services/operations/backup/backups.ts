@@ -37,7 +37,7 @@ import type { Clock } from '../../../platform/clock.ts'
 import { Job, ReportedError } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import { wording } from '../../../platform/texts.ts'
-import { isBeingTested, recoveryRecipient } from '../../../state/apply/backup.ts'
+import { isBeingTested, isUnusable, recoveryRecipient } from '../../../state/apply/backup.ts'
 import { type Actor, callerActor, systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
@@ -55,7 +55,8 @@ import { StickCopies } from './stick-copies.ts'
 import { backupFolderOf } from './targets/node-folder.ts'
 import { TargetCopies } from './targets/target-copies.ts'
 import { TargetSettings } from './targets/target-settings.ts'
-import { latestTests } from './test-history.ts'
+import { openFailure, testStatus, withTestResults } from './test-history.ts'
+import { lastUsableBackups, lastUsableCopy } from './usable-backups.ts'
 
 /** How often the schedule is looked at. */
 const tickMs = 30_000
@@ -164,30 +165,26 @@ export class Backups implements BackupsApi {
   }
 
   status(): BackupStatus {
-    const { directory } = this.o
-    const [proof] = Object.values(directory.settings.get('backup-proofs')).toSorted((a, b) => b.at - a.at)
-    const { passedBy, failed } = latestTests(this.o.db, directory)
-    const outside = directory.settings.get('backup-outside')
+    const { db, directory } = this.o
+    const outside = lastUsableCopy(db, directory)
     return {
       settings: this.settings(),
       isDrill: isRestoreDrill(directory),
       folder: this.folder,
       running: this.running,
       failure: this.failure,
-      last: Object.values(this.made()).toSorted((a, b) => b.at - a.at),
+      last: lastUsableBackups(db, directory),
       stickLabel: this.sticks.label,
       outside,
       lastCopy: outside && { at: outside.createdAt, location: locationOf(outside) },
       nextAt: this.nextAt(),
-      proven: proof === undefined ? null : { ...proof, by: passedBy },
       testing: this.tests.running,
-      failedTest: failed,
+      ...testStatus(db, directory),
     }
   }
 
   async list(): Promise<BackupList> {
-    const proofs = this.o.directory.settings.get('backup-proofs')
-    return this.rekeyed.correct(await listBackups(this.folder, proofs))
+    return this.rekeyed.correct(withTestResults(await listBackups(this.folder), this.o.directory))
   }
 
   find(file: string): Promise<KeptBackup> {
@@ -245,7 +242,7 @@ export class Backups implements BackupsApi {
   }
 
   async testFailed(value: BackupTestFailedInput, caller: Caller): Promise<void> {
-    await this.o.proposer.propose('backup.testFailed', callerActor(caller), value)
+    await this.tests.recordFailure(value, callerActor(caller))
   }
 
   async proven(value: BackupProofInput, caller: Caller): Promise<void> {
@@ -409,17 +406,18 @@ export class Backups implements BackupsApi {
   private backupToCopy(): string | null {
     const made = this.made()
     const own = made[this.o.folder.identity.nodeId]
-    if (own === undefined || isRestoreDrill(this.o.directory)) return null
+    if (own === undefined || isRestoreDrill(this.o.directory) || isUnusable(this.o.directory, own))
+      return null
     const isSuperseded =
       this.settings().nodes === 'leader' && Object.values(made).some(({ at }) => at > own.at)
     return isSuperseded ? null : own.file
   }
 
-  private updateAlerts(): void {
-    const { alerts, clock, directory, leads } = this.o
+  updateAlerts(): void {
+    const { alerts, clock, db, directory, leads } = this.o
     const { recipient, schedule } = this.settings()
     const { target, setAt } = this.target.stored()
-    const outside = directory.settings.get('backup-outside')
+    const outside = lastUsableCopy(db, directory)
     updateProtectionAlerts(alerts, {
       now: clock.now(),
       leads: leads(),
@@ -429,6 +427,7 @@ export class Backups implements BackupsApi {
       schedule,
       target,
       copiedAt: Math.max(setAt, outside?.createdAt ?? 0),
+      failedTest: openFailure(directory),
       copyProblem: this.copies.problem,
       copyWarnings: this.copies.warnings,
       isDrill: isRestoreDrill(directory),
@@ -463,6 +462,7 @@ export const backupsPart = (backups: Backups): Part => ({
   name: 'backups',
   api: { backups, backupTarget: backups.copies },
   jobs: [backups.job, backups.copies.job, backups.tests.job],
+  committed: { setting: (keys) => keys.includes('backup-failures') && backups.updateAlerts() },
   start: () => backups.start(),
   stop: () => backups.stop(),
 })

@@ -14,16 +14,20 @@ const fresh: Protection = {
   schedule: { kind: 'daily', at: '02:30' },
   target: null,
   copiedAt: 0,
+  failedTest: null,
   copyProblem: null,
   copyWarnings: [],
   isDrill: false,
 }
+const failedTest = { file: 'b.hfbackup', fault: 'damaged', lostFiles: 0 } as const
 const copying = { hasBackup: true, target: { kind: 'node', node: 'b' } } as const
 
 test.each<[string, Partial<Protection>, string[]]>([
   ['a new facility', {}, []],
   ['no backup after 1 hour', { now: hourMs }, ['backup-missing']],
   ['a follower', { now: hourMs, leads: false }, []],
+  ['a failed test', { failedTest }, ['backup-test']],
+  ['a failed test on a follower', { failedTest, leads: false }, []],
   ['a recent copy', { ...copying, now: 47 * hourMs }, []],
   ['an overdue copy', { ...copying, now: 49 * hourMs }, ['backup-copy-overdue']],
   ['an old copy without a schedule', { ...copying, now: 49 * hourMs, schedule: { kind: 'off' } }, []],

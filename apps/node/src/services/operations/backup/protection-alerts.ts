@@ -1,9 +1,11 @@
 /** Alerts for unprotected data. They are warnings, because the node itself works: `holdfast doctor` fails only on the level `alert`. */
 import { type BackupTarget, targetLocation } from '@holdfast/api/contract/backup-target'
+import type { FailedBackupTest } from '@holdfast/api/contract/backup-test'
 import type { BackupSchedule } from '@holdfast/api/contract/backups'
 import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Alerts } from '../../../platform/alerts.ts'
+import { faultText } from './test-result.ts'
 
 const hourMs = 3600_000
 /** The age of a facility from which it should have a backup. */
@@ -21,6 +23,7 @@ export interface Protection {
   target: BackupTarget | null
   /** The later of the newest off-node backup and the last change of the target. */
   copiedAt: number
+  failedTest: Pick<FailedBackupTest, 'file' | 'fault' | 'lostFiles'> | null
   /** The reason for this node's last failed copy. */
   copyProblem: Text | null
   /** Problems that did not prevent this node's last copy. */
@@ -34,6 +37,7 @@ export function updateProtectionAlerts(alerts: Pick<Alerts, 'raise' | 'clear'>, 
     'backup-copy': copyFailed(state),
     'backup-copy-overdue': copyOverdue(state),
     'backup-target': copyWarning(state),
+    'backup-test': testFailed(state),
     'restore-drill': state.isDrill && state.leads ? drillText : null,
   }
   for (const [code, message] of Object.entries(messages)) {
@@ -47,6 +51,11 @@ function missing({ now, leads, setUpAt, hasKey, hasBackup }: Protection): NodeTe
   return hasKey
     ? msg`The facility has no backup. Create one now.`
     : msg`The facility has no backup. Create a backup key to start daily backups.`
+}
+
+function testFailed({ leads, failedTest }: Protection): NodeText | null {
+  if (!leads || failedTest === null) return null
+  return msg`The test of ${failedTest.file} failed. ${faultText(failedTest)}`
 }
 
 function copyFailed({ target, copyProblem }: Protection): NodeText | null {

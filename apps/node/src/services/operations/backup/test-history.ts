@@ -1,8 +1,10 @@
-/** Reads the history of backup tests and keys from the audit log, which every member has. */
+/** The results of backup tests, from the state and the audit log, which every member has. */
 import type { BackupTestFault, FailedBackupTest } from '@holdfast/api/contract/backup-test'
+import type { BackupList, BackupStatus } from '@holdfast/api/contract/backups'
 import { prepared } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { wording } from '../../../platform/texts.ts'
+import { isSameBackup } from '../../../state/apply/backup.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { faultText } from './test-result.ts'
 
@@ -14,19 +16,56 @@ interface TestEvent {
 }
 
 const latestSql = `SELECT seq, at, actor, event ->> '$.detail' AS detail FROM audit_event WHERE action = ? ORDER BY seq DESC LIMIT 1`
+/** A backup contains the event that set its key, so a backup with an earlier audit log has an earlier key. */
+const keyTestedSql = `SELECT 1 FROM audit_event WHERE action = 'backup.proven' AND seq > @seq AND event ->> '$.detail.auditSeq' >= @seq LIMIT 1`
 
-/** @returns the user who ran the latest successful test, and the latest test if it failed */
-export function latestTests(
+function viewOf({
+  at,
+  file,
+  fault,
+  lostFiles,
+}: BackupTestFault & { at: number; file: string }): FailedBackupTest {
+  return { at, file, fault, lostFiles, ...wording(faultText({ fault, lostFiles })) }
+}
+
+/** The newest backup that failed its test, until it or a newer backup passes one. */
+export function openFailure({ settings }: Pick<Directory, 'settings'>): FailedBackupTest | null {
+  const [newest] = settings
+    .get('backup-failures')
+    .filter(({ isSuperseded }) => !isSuperseded)
+    .toSorted((a, b) => b.index - a.index)
+  return newest === undefined ? null : viewOf(newest)
+}
+
+export function testStatus(
   db: Database.Database,
-  { people }: Pick<Directory, 'people'>,
-): { passedBy: string | null; failed: FailedBackupTest | null } {
-  const latest = (action: string) => prepared(db, latestSql).get(action) as TestEvent | undefined
-  const userOf = (event?: TestEvent) => people.get(event?.actor ?? '')?.displayName ?? null
-  const [passed, failed] = [latest('backup.proven'), latest('backup.test-failed')]
-  const passedBy = userOf(passed)
-  if (failed === undefined || failed.seq < (passed?.seq ?? 0)) return { passedBy, failed: null }
-  const detail = JSON.parse(failed.detail) as BackupTestFault & { file: string }
-  return { passedBy, failed: { ...detail, at: failed.at, by: userOf(failed), ...wording(faultText(detail)) } }
+  directory: Pick<Directory, 'people' | 'settings'>,
+): Pick<BackupStatus, 'proven' | 'failedTest' | 'incompleteTest' | 'isKeyTested'> {
+  const latest = (action: string) => prepared(db, latestSql).get(`backup.${action}`) as TestEvent | undefined
+  const [passed, failed, incomplete, keySet] = ['proven', 'test-failed', 'test-incomplete', 'key-set'].map(
+    latest,
+  )
+  const [proof] = Object.values(directory.settings.get('backup-proofs')).toSorted((a, b) => b.at - a.at)
+  const by = directory.people.get(passed?.actor ?? '')?.displayName ?? null
+  const isIncomplete =
+    incomplete !== undefined && incomplete.seq > Math.max(passed?.seq ?? 0, failed?.seq ?? 0)
+  return {
+    proven: proof === undefined ? null : { ...proof, by },
+    failedTest: openFailure(directory),
+    incompleteTest: isIncomplete ? viewOf({ ...JSON.parse(incomplete.detail), at: incomplete.at }) : null,
+    isKeyTested: prepared(db, keyTestedSql).get({ seq: keySet?.seq ?? 0 }) !== undefined,
+  }
+}
+
+/** Adds each backup's last completed test to the list. */
+export function withTestResults(list: BackupList, { settings }: Pick<Directory, 'settings'>): BackupList {
+  const files = list.files.map((backup) => {
+    const failure = settings.get('backup-failures').find((each) => isSameBackup(each, backup))
+    return failure === undefined
+      ? { ...backup, provenAt: settings.get('backup-proofs')[backup.sha256]?.at ?? null }
+      : { ...backup, failedTest: viewOf(failure) }
+  })
+  return { ...list, files }
 }
 
 /** The facility's public backup keys, the oldest first. */
