@@ -193,7 +193,11 @@ async function status(flags: NodeFlags): Promise<void> {
     ['Folder', view.folder],
     [
       'Latest',
-      newest === undefined ? 'never' : `${age(newest.at)} ago on ${newest.nodeName}, ${newest.file}`,
+      newest === undefined
+        ? view.failedTest
+          ? 'none that can be restored'
+          : 'never'
+        : `${age(newest.at)} ago on ${newest.nodeName}, ${newest.file}`,
     ],
     ['Off-node copy', outsideText(view.outside)],
     ['Next', view.nextAt === null ? 'none on this node' : dateTime(view.nextAt)],

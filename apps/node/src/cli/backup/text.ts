@@ -2,9 +2,10 @@ import type { BackupSchedule, BackupStatus } from '@holdfast/api/contract/backup
 import { age, count } from '../output.ts'
 
 /** A line of `holdfast status`; the newest backup of any node. */
-export function newestText({ last, settings }: BackupStatus, nowMs: number): string {
+export function newestText({ last, settings, failedTest }: BackupStatus, nowMs: number): string {
   const [newest] = last
   if (newest !== undefined) return `${age(newest.at, nowMs)} ago (${scheduleText(settings.schedule)})`
+  if (failedTest) return 'none that can be restored'
   return settings.recipient === null ? 'never; no backup key' : `never (${scheduleText(settings.schedule)})`
 }
 
