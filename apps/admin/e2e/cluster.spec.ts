@@ -128,7 +128,9 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
     await joining.getByRole('button', { name: 'Sign in', exact: true }).click()
     await expect(joining.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible()
     await joining.getByRole('navigation').getByRole('link', { name: 'Nodes' }).click()
-    await expect(joining.getByRole('heading', { name: 'Healthy' })).toBeVisible({ timeout: growTimeoutMs })
+    await expect(joining.getByRole('heading', { name: 'Online', exact: true })).toBeVisible({
+      timeout: growTimeoutMs,
+    })
     await expect(memberRow(joining, 'server-room-3').getByText('this node')).toBeVisible()
     // The page's content security policy lets it fail over to the other members.
     const health = `https://${clusterAddress}:${second.port}/readyz`
@@ -153,7 +155,9 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
   })
 
   await test.step('three healthy members, and what the removal of one would mean', async () => {
-    await expect(page.getByRole('heading', { name: 'Healthy' })).toBeVisible({ timeout: growTimeoutMs })
+    await expect(page.getByRole('heading', { name: 'Online', exact: true })).toBeVisible({
+      timeout: growTimeoutMs,
+    })
     await expect(page.getByText('All 3 voters are available')).toBeVisible()
     await expect(page.getByRole('link', { name: /^server-room-\d, leader: Online$/ })).toBeVisible()
     await openTab(page, 'Failover')

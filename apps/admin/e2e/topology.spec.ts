@@ -25,7 +25,7 @@ test('an operator puts the nodes into place on a plan, by the keyboard alone', {
   await card.press('Enter')
   await expect(page.getByRole('heading', { name: nodeName, level: 1 })).toBeVisible()
   await page.getByRole('link', { name: 'All nodes' }).press('Enter')
-  await expect(page.getByRole('heading', { name: 'Healthy' })).toBeVisible()
+  await expect(page.getByRole('heading', { name: 'Online', exact: true })).toBeVisible()
   await expectAccessible(page)
   await page.getByRole('button', { name: 'Arrange' }).press('Enter')
   await page.setInputFiles('input[type=file]', {

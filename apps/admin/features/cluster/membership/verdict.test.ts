@@ -12,7 +12,7 @@ describe('the verdict on a cluster', () => {
     const view = cluster([member('a'), member('b'), member('c')])
     const lookWith = (...holders: string[]) => verdictOf(view, { holders, problems: ['A problem.'] }).look
     expect([lookWith(), lookWith('a'), lookWith('a', 'b')]).toEqual(['danger', 'warning', 'danger'])
-    expect(verdictOf(view, { holders: [], problems: [] }).title).toBe('Healthy')
+    expect(verdictOf(view, { holders: [], problems: [] }).title).toBe('Online')
   })
 
   it('is good only with every voter there, in one state, and one to spare', () => {

@@ -139,7 +139,7 @@ export function verdictOf(
   if (slow) return { look: 'warning', title: t`High latency`, text: sentence(renderNodeText(slow)) }
   return {
     look: 'success',
-    title: t`Healthy`,
+    title: t`Online`,
     text: [
       t`All ${voters} voters are available and have the same state.`,
       led,

@@ -36,8 +36,8 @@ test('the list has core nodes, sites, relays and invitations, even without the t
   ])
 })
 
-test('a single node is healthy unless it is read-only or a link is down', () => {
-  expect(judge(single, [edge('new', { state: 'invited' })])).toEqual(['success', 'Healthy'])
+test('a single node is online unless it is read-only or a link is down', () => {
+  expect(judge(single, [edge('new', { state: 'invited' })])).toEqual(['success', 'Online'])
   expect(judge({ ...single, writable: false })).toEqual(['danger', 'Read-only'])
   expect(judge(single, down)).toEqual(['danger', '1 link is down'])
 })

@@ -14,7 +14,10 @@ export interface FacilityVerdict extends Verdict {
 
 const severity = { danger: 0, warning: 1, success: 2 }
 
-/** The most severe finding is the headline, and the core wins a tie. All other findings are listed as problems. */
+/**
+ * The most severe finding is the headline, and the core wins a tie. All other findings are listed as problems.
+ * It ignores alerts, so it never says "Healthy", which is the verdict of Overview.
+ */
 export function facilityVerdict(
   cluster: ClusterView,
   nodes: readonly FacilityNode[],
@@ -52,7 +55,7 @@ export function facilityVerdict(
 
 function singleVerdict(view: ClusterView): Verdict {
   return view.writable
-    ? { look: 'success', title: t`Healthy`, text: t`The core is a single node, without failover.` }
+    ? { look: 'success', title: t`Online`, text: t`The core is a single node, without failover.` }
     : { look: 'danger', title: t`Read-only`, text: renderNodeText(textOf(view, 'reason') ?? '') }
 }
 
