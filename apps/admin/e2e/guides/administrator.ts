@@ -149,7 +149,7 @@ export function administrator(you: Reader, site: Site): Walkthrough {
       async () => {
         await you.see('Enter in the equipment')
         site.webhook = (await dialog.getByText(/^https:\S+$/).textContent()) ?? ''
-        await report(site, 'Test alarm from the cold store', 'test')
+        await report(site, 'Test alarm from the cold store')
         await you.see('The alarm arrived')
         await you.picture('administrator-equipment', dialog)
       },
@@ -163,7 +163,7 @@ export function administrator(you: Reader, site: Site): Walkthrough {
           .getByRole('navigation', { name: 'Channels' })
           .getByRole('button', { name: channel })
           .click()
-        await you.select('Mark as cleared')
+        await you.see('Ended')
       },
     ],
     'Set up escalation': [
@@ -213,6 +213,18 @@ export function administrator(you: Reader, site: Site): Walkthrough {
         await you.picture('administrator-backup', page.getByText('Latest backup stored'), backups)
       },
     ],
+    'Choose where alerts are sent': [
+      async () => {
+        await open('System health')
+        await you.select('Alert delivery')
+        await you.select('Add rule')
+        await you.fill({ Name: 'On call' })
+        await you.field('Channel').selectOption(channel)
+        await expect(you.control('Ring as an alarm')).toBeChecked()
+        await you.select('Save')
+        await you.see('Active')
+      },
+    ],
     'Check the result': [
       async () => {
         await open('Overview')
@@ -223,6 +235,15 @@ export function administrator(you: Reader, site: Site): Walkthrough {
         await you.see('Next steps')
         const markAsDone = page.getByRole('button', { name: /^Mark as done/ })
         await expect(markAsDone.and(page.getByLabel('Trust the facility'))).toBeVisible()
+        await expect(page.getByRole('link', { name: /^(Test a backup|Choose where alerts)/ })).toHaveCount(0)
+        // The alerts of a busy test machine must not ring during the other guides.
+        const other = new Reader(page)
+        await other.select('System health')
+        await other.select('Alert delivery')
+        await other.select('Actions')
+        await other.select('Remove')
+        await other.select('Remove', dialog)
+        await other.see('Alerts are not delivered')
       },
     ],
   }

@@ -26,9 +26,9 @@ export interface Site {
 }
 
 /** Reports a fault as the site's equipment. */
-export async function report(site: Site, text: string, key: string): Promise<void> {
+export async function report(site: Site, text: string, key?: string): Promise<void> {
   const url = new URL(site.webhook)
-  url.searchParams.set('key', key)
+  if (key !== undefined) url.searchParams.set('key', key)
   const answer = await site.ownerPage.request.post(url.href, {
     data: text,
     headers: { 'content-type': 'text/plain' },

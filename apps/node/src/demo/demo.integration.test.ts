@@ -87,6 +87,7 @@ async function expectHealthy({ api, backupKey }: Visit, dataDir: string): Promis
       [],
     )
   })
+  expect((await api.alerts.config.query()).rules).toHaveLength(1)
   const programs = await api.tokens.list.query()
   for (const { name, status } of equipment) {
     expect(programs.find((each) => each.name === name)?.heartbeat?.state, name).toBe('healthy')

@@ -1,10 +1,12 @@
-/** Steps that connect the equipment, the pagers and the guide. They also complete a folder of an earlier release. */
+/** Steps that connect the equipment, the pagers, the guide and the alerts. They also complete a folder of an earlier release. */
+import { alertRuleDefaults } from '@holdfast/api/contract/alerts'
 import { newId, randomToken } from '../../platform/random.ts'
 import {
   credentialHash,
   newPagerPassword,
   thumbprintOf,
 } from '../../services/alarms/pagers/pager-credential.ts'
+import { alertSenderName } from '../../state/built-in-programs.ts'
 import { hashToken, newProgramToken } from '../../trust/tokens.ts'
 import { type Equipment, equipment } from '../equipment.ts'
 import { guide, ownerName, pagerOwners } from '../facility.ts'
@@ -26,7 +28,22 @@ export function connectionSteps(at: number, secrets: Secrets): Step[] {
         ...program(history, guide, secrets),
         can: ['read', 'post'],
       }),
+    deliverAlerts,
   ].map((apply) => ({ at, apply }))
+}
+
+/** The rule does not ring, because the alerts describe the visitor's computer. */
+async function deliverAlerts(history: History): Promise<void> {
+  // A visitor of an earlier release may have set up the delivery.
+  if (history.core.directory.settings.version('alerts.config') > 0) return
+  const now = history.clock.now()
+  const target = { kind: 'channel', channel: history.channel('maintenance').id } as const
+  await history.control('alert.saveRule', ownerName, {
+    version: 0,
+    rule: { ...alertRuleDefaults, id: newId('ar', now), name: 'Technical staff', target },
+    isNew: true,
+    newSender: { id: newId('p', now), name: alertSenderName },
+  })
 }
 
 function program(
