@@ -55,7 +55,11 @@ function InputSections() {
       .map(({ key, state, port }) => `${inputTitles[key]}: ${state === 'failed' ? t`Not listening` : port}`)
     return {
       term: node,
-      value: <Link href={paths.nodes(node, 'inputs')}>{ports.join(' · ') || t`All inputs are off`}</Link>,
+      value: (
+        <Link href={paths.nodes(node, 'inputs')}>
+          {ports.join(' · ') || t`Syslog, SNMP, mail and MQTT are off. Webhooks need no input.`}
+        </Link>
+      ),
     }
   })
   return (

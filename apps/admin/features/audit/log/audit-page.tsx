@@ -46,6 +46,10 @@ import { VerifyPanel } from './verify-panel.tsx'
 /** Presets move on in steps of this, so that a search stays the same while it is looked at. */
 const rangeStepMs = 60_000
 
+/** The log stores "done" for every event that was not refused, including one that records a failure. */
+const outcomeOf = ({ action, outcome }: AuditView) =>
+  outcome === 'done' && /[.-](failed|incomplete)$/.test(action) ? 'failed' : outcome
+
 const columns: Column<AuditView>[] = [
   {
     key: 'at',
@@ -59,7 +63,7 @@ const columns: Column<AuditView>[] = [
   {
     key: 'outcome',
     title: t`Outcome`,
-    cell: (row) => <StatusLabel status={row.outcome} />,
+    cell: (row) => <StatusLabel status={outcomeOf(row)} />,
     modifier: 'nowrap',
   },
   { key: 'remote', title: t`Source`, cell: (row) => <Ellipsis text={row.remote} isShort /> },
@@ -122,7 +126,7 @@ export function AuditPage() {
     <DetailDrawer
       isOpen={selected !== null}
       title={detail.data ? actionText(detail.data.action) : t`Event`}
-      status={detail.data && <StatusLabel status={detail.data.outcome} />}
+      status={detail.data && <StatusLabel status={outcomeOf(detail.data)} />}
       onClose={() => select(null)}
       detail={
         <>

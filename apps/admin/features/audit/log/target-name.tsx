@@ -16,7 +16,9 @@ export function TargetName({ event }: { event: AuditView }) {
     ...trpc.channels.listAll.queryOptions({ limit: limits.listRows }),
     enabled: may('channels.listAll') && event.target.startsWith('c_'),
   })
-  const { name } = event.detail
+  const name = event.action.startsWith('backup.')
+    ? (event.detail.file ?? event.detail.name)
+    : event.detail.name
   const known =
     byId.get(event.target)?.displayName ?? channels.data?.rows.find(({ id }) => id === event.target)?.title
   const text = known ?? (typeof name === 'string' && name !== '' ? name : event.target)

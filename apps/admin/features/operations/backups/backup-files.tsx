@@ -59,7 +59,7 @@ const columns: Column<BackupFile>[] = [
   },
   {
     key: 'proven',
-    title: t`Restore tested`,
+    title: t`Last test`,
     cell: (row) =>
       row.problem ?? (row.failedTest ? <StatusLabel status="failed" /> : <RelativeTime at={row.provenAt} />),
     sort: (row) => row.provenAt,

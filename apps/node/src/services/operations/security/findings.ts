@@ -206,7 +206,7 @@ function factorVerdict(staff: FacilitySecurity['staff']): Verdict {
   const isRequired = staff.every((person) => person.isRequired)
   const remedy = isRequired
     ? msg`Ask them to add one on their account page.`
-    : msg`Require a second factor for every staff role in the facility policy.`
+    : msg`Require a second factor for every staff role under Settings > Second factor.`
   if (lacking.some(({ usesSingleSignOn }) => !usesSingleSignOn))
     return warning(msg`Some staff have no second factor.`, remedy)
   if (lacking.length > 0)
