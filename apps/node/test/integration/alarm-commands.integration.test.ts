@@ -54,7 +54,20 @@ test('send, ack, acks and alarms', async () => {
   expect((await asAnn.result('ack', channel, seq, '--answer', 'help')).err).toContain(correction)
   expect(await asSender('acks', channel, seq)).toContain('NEEDS HELP')
   await expect(asSender('acks', channel, seq, '--seen-safe', ann.name)).rejects.toThrow('add --end-help')
+  /** The columns `seenSafeBy`, `helpRequestedAt` and `helpEndedAt`. */
+  const helpRecord = async () => {
+    const lines = (await asSender('acks', channel, seq, '--csv')).split('\r\n')
+    const cells = lines.find((line) => line.startsWith(`${ann.name},`))?.split(',') ?? []
+    return cells.slice(-3)
+  }
+  const [, requestedAt] = await helpRecord()
+  const time = expect.stringMatching(/^\d{4}-.*Z$/)
+  await asSender('acks', channel, seq, '--seen-safe', ann.name, '--end-help')
+  expect(await helpRecord()).toEqual([sender.name, time, time])
+  await asSender('acks', channel, seq, '--undo-seen-safe', ann.name)
+  expect(await helpRecord()).toEqual(['', requestedAt, ''])
   await asAnn('ack', channel, seq, '--answer', 'safe')
+  expect(await helpRecord()).toEqual(['', requestedAt, time])
   expect(await asSender('acks', channel, seq, '--seen-safe', bo.name)).toMatch(/^Marked .* as seen safe/)
   expect(await asSender('acks', channel, seq)).toContain(`Seen safe by ${sender.name}`)
   expect(await asSender('acks', channel, seq, '--undo-seen-safe', bo.name)).toContain('no longer marked')

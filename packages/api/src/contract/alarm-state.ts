@@ -191,6 +191,10 @@ export interface AlarmRecipient {
   needsHelp?: true
   /** Display name of the person who acknowledged the escalation of that request. */
   helpTakenBy?: string
+  /** The time of the person's first request for help, also if it has ended. An edge node does not know a withdrawn request. */
+  helpRequestedAt?: number
+  /** The time at which the person withdrew their last request for help, or a leader marked them as safe. */
+  helpEndedAt?: number
   /** Display name of the roll call's leader who has answered for the person. The person counts as `acknowledged`. */
   seenSafeBy?: string
   /** Only from a node before 0.5.0: a muted channel or quiet hours silence this alarm, so `reachable` is null. */

@@ -88,7 +88,14 @@ const alarmOf = (view: AlarmView): Alarm => ({
   closed: view.closed?.reason ?? null,
 })
 
-export const recipientOf = ({ acknowledgedAt, ...recipient }: AlarmRecipient): Recipient => ({
+export const recipientOf = ({
+  acknowledgedAt,
+  helpRequestedAt,
+  helpEndedAt,
+  ...recipient
+}: AlarmRecipient): Recipient => ({
   ...recipient,
   acknowledgedAt: acknowledgedAt === null ? null : new Date(acknowledgedAt),
+  ...(helpRequestedAt !== undefined && { helpRequestedAt: new Date(helpRequestedAt) }),
+  ...(helpEndedAt !== undefined && { helpEndedAt: new Date(helpEndedAt) }),
 })

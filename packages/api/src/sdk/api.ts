@@ -192,6 +192,10 @@ export interface Recipient {
   unreachableReason?: string
   /** The person has answered "I need help". */
   needsHelp?: true
+  /** The time of the person's first request for help, also if it has ended. */
+  helpRequestedAt?: Date
+  /** The time at which the person withdrew their last request for help, or a leader marked them as safe. */
+  helpEndedAt?: Date
   /** Display name of the roll call's leader who has answered for the person. */
   seenSafeBy?: string
   /** The alarm does not ring the person now, because others are on duty or because of maintenance. */

@@ -189,11 +189,16 @@ function recipientsCsv(recipients: readonly AlarmRecipient[]): string {
     'viaEscalation',
     'hasLeft',
     'seenSafeBy',
+    'helpRequestedAt',
+    'helpEndedAt',
   ] as const
+  const time = (at: number | null = null) => (at === null ? null : new Date(at).toISOString())
   const rows = recipients.map((each) => ({
     ...{ needsHelp: false, silenced: false, viaEscalation: false, hasLeft: false, seenSafeBy: null },
     ...each,
-    acknowledgedAt: each.acknowledgedAt === null ? null : new Date(each.acknowledgedAt).toISOString(),
+    acknowledgedAt: time(each.acknowledgedAt),
+    helpRequestedAt: time(each.helpRequestedAt),
+    helpEndedAt: time(each.helpEndedAt),
   }))
   return csvLines([[...columns], ...rows.map((row) => columns.map((column) => row[column]))])
 }

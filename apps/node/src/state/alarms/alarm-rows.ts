@@ -2,6 +2,7 @@
 
 import type { AckRequest, AlarmRef, AlarmState, CloseReason } from '@holdfast/api/contract/alarm-state'
 import { alarmId } from '@holdfast/api/contract/alarm-state'
+import type { TimelineEventName } from '@holdfast/api/contract/alarm-timeline'
 import type { FileView } from '@holdfast/api/contract/files'
 import { heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
 import { limits } from '@holdfast/api/contract/limits'
@@ -18,6 +19,8 @@ import {
   type Origin,
   subkeySeparator,
 } from './alarm.ts'
+import { storedRecords } from './timeline-rows.ts'
+import type { TimelineRecord } from './timeline-spans.ts'
 
 interface AlarmRow extends Row<'alarm'> {
   ackFrom: AckRequest['from']
@@ -100,6 +103,11 @@ export class AlarmRows implements AlarmSource {
 
   get(id: string): Alarm | undefined {
     return this.#select('id = ?', id)[0]
+  }
+
+  /** The stored timeline records of these kinds. */
+  events(id: string, events: readonly TimelineEventName[]): TimelineRecord[] {
+    return storedRecords(this.#rows, id, events)
   }
 
   /** All open alarms, oldest first. */

@@ -1,5 +1,5 @@
 /** Reads and writes the table `alarm_event`, which only core nodes fill. */
-import { type TimelineEventName, timelineLimits } from '@holdfast/api/contract/alarm-timeline'
+import { type TimelineEventName, timelineEvents, timelineLimits } from '@holdfast/api/contract/alarm-timeline'
 import type { Row } from '@holdfast/db'
 import type { Applying } from '../applying.ts'
 import type { RowReader } from '../authors.ts'
@@ -16,9 +16,17 @@ const spansOf = ({ spans, lastAt }: Pick<EventRow, 'spans' | 'lastAt'>): Span[] 
     ...rest,
   ])
 
-export const storedRecords = (rows: RowReader, alarm: string): TimelineRecord[] =>
+export const storedRecords = (
+  rows: RowReader,
+  alarm: string,
+  events: readonly TimelineEventName[] = timelineEvents,
+): TimelineRecord[] =>
   rows
-    .all<EventRow>('SELECT * FROM alarm_event WHERE alarmId = ?', alarm)
+    .all<EventRow>(
+      'SELECT * FROM alarm_event WHERE alarmId = ? AND event IN (SELECT value FROM json_each(?))',
+      alarm,
+      JSON.stringify(events),
+    )
     .map((row) => ({ alarm, event: row.event, detail: JSON.parse(row.detail), spans: spansOf(row) }))
 
 export function storeRecord(applying: Applying, record: TimelineRecord): void {

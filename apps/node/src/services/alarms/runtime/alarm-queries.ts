@@ -34,6 +34,7 @@ import { demandDevice } from '../../identity/auth/device-policy.ts'
 import type { ChannelViews } from '../../messaging/channels/channel-views.ts'
 import type { AlarmBoard } from './alarm-board.ts'
 import { AlarmHealth } from './health/alarm-health.ts'
+import { helpEvents, helpTimes } from './help-times.ts'
 import { FaultIndex } from './list/fault-index.ts'
 import { FaultList } from './list/fault-list.ts'
 import { isTakenFault, type ReopenOptions, reopenTime } from './reopening/reopen-time.ts'
@@ -153,12 +154,13 @@ export class AlarmQueries implements Part, AlarmsApi {
       (no) => directory.peopleByNo.get(no) ?? [],
     )
     const receipts = views.receipts(channel.no, people)
+    const help = helpTimes(alarm, this.#rows.events(alarm.id, helpEvents))
     const recipients = people
       .flatMap((person, index): AlarmRecipient[] => {
         const { no } = person
         const recipient = this.#recipient(alarm, person, answers.get(no), receipts[index])
         const reachable = presence.reachOf(recipient.personId, channel)
-        const row = { ...recipient, reachable, ...helpFields(directory, alarm, no) }
+        const row = { ...recipient, reachable, ...helpFields(directory, alarm, no), ...help.get(no) }
         if (!asked.has(no)) return [{ ...row, viaEscalation: true }]
         if (!members.has(no))
           return [{ ...row, reachable: null, ...(!isAwaited(alarm, members, no) && { hasLeft: true }) }]
