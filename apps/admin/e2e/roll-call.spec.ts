@@ -55,6 +55,12 @@ test('a roll call fills a phone, and a request for help rings its sender', async
   await expect(alert(sigrid.page, '1 person needs help')).toBeVisible()
   await expect.poll(() => playedTones(sigrid.page)).toBeGreaterThanOrEqual(4)
   await expect(group('Need help')).toContainText('Ingrid Holm')
+  await test.step('the row of a person who needs help has their messages', async () => {
+    await expect(group('Need help')).toContainText('The stairs are blocked.')
+    await choose(page, channel.name)
+    await write(page, channel.name, 'I am in the pump room.')
+    await expect(group('Need help')).toContainText(/stairs are blocked.*pump room/)
+  })
   await expectAccessible(sigrid.page)
   await openChannel(kari.page, node, duty)
   await choose(kari.page, 'Acknowledge')
@@ -63,6 +69,18 @@ test('a roll call fills a phone, and a request for help rings its sender', async
   await page.getByRole('button', { name: 'I am safe' }).click()
   await expect(group('Safe')).toContainText('Ingrid Holm')
   await expect(alert(sigrid.page, 'needs help')).toHaveCount(0)
+
+  await test.step('a member who cannot post in the channel writes to a leader', async () => {
+    const { id } = await addChannel(node, { kind: 'announcement', members: [sigrid.id, ingrid.id] })
+    await asOwner(node, (call) => call('channels.setMemberRole', { id, person: sigrid.id, role: 'poster' }))
+    await mutate(sigrid.page.request, node, 'messages.post', { channel: id, text: 'Fire in hall B', ack })
+    await choose(page, 'I need help')
+    await choose(sigrid.page, 'Show names')
+    await choose(page, 'Sigrid Berg')
+    await write(page, 'Sigrid Berg', 'I am on the roof.')
+    await expect(group('Need help')).toContainText('I am on the roof.')
+    await expect(group('Need help')).not.toContainText('pump room')
+  })
 })
 
 test('an offline answer survives its tab, and covers only the displayed text', { tag: '@cold' }, async ({

@@ -22,6 +22,7 @@ import { useOpenItem } from '../ringer/use-rings.ts'
 import type { Alarm } from '../store/alarm.ts'
 import type { AlarmsState, Refusal } from '../store/alarm-store.ts'
 import { AlarmsContext, useAlarms } from '../store/use-alarms.ts'
+import { LocationPrompt } from './location-prompt.tsx'
 
 /** A connected node normally confirms an answer within this time. */
 const confirmMs = 1_000
@@ -134,20 +135,22 @@ function Unsent({ count, hasHelp }: { count: number; hasHelp: boolean }) {
 function OwnRequest({ reveal }: { reveal: () => void }) {
   const open = useOpen()
   const isOutage = useLiveOr(false, ({ home }) => home?.isConnected === false)
-  const taker = useAlarms(({ all }) => all.find(hasAskedForHelp)?.helpTakenBy)
-  const change = () => {
+  const alarm = useAlarms(({ all }) => all.find(hasAskedForHelp))
+  const taker = alarm?.helpTakenBy
+  const show = (url: string) => {
     reveal()
-    open(paths.alarms())
+    open(url)
   }
   return (
     <Notice
       title={t`You asked for help`}
-      actions={<button type="button" onClick={change}>{t`Change answer`}</button>}
+      actions={<button type="button" onClick={() => show(paths.alarms())}>{t`Change answer`}</button>}
     >
       {taker !== undefined && `${t`${{ name: isolated(taker) }} has taken your request.`} `}
-      {isOutage && taker === undefined
-        ? t`The link to the core is down. Your request may have reached only this site.`
-        : t`Send a message with your location.`}
+      {isOutage &&
+        taker === undefined &&
+        `${t`The link to the core is down. Your request may have reached only this site.`} `}
+      {alarm && <LocationPrompt alarm={alarm} onOpen={show} />}
     </Notice>
   )
 }

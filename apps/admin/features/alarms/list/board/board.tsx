@@ -7,6 +7,7 @@ import { shownName } from '../../../../lib/text/shown-name.ts'
 import { isolated, shortTime } from '../../card/alarm-state.tsx'
 import lists from '../../card/lists.module.css'
 import css from './board.module.css'
+import { HelpMessages } from './help-messages.tsx'
 import {
   byStatus,
   filters,
@@ -148,7 +149,8 @@ function reachText({ silenced, standby, reachable, unreachableReason }: AlarmRec
 const Person = memo(function Person({ position, ...person }: AlarmRecipient & { position: number }) {
   const { displayName, site, received, read, acknowledged, acknowledgedAt, reachable, seenSafeBy } = person
   const status = statusOf(person)
-  const time = acknowledgedAt === null ? null : shortTime(acknowledgedAt)
+  const answeredAt = Math.max(acknowledgedAt ?? 0, person.helpEndedAt ?? 0)
+  const time = acknowledgedAt === null ? null : shortTime(answeredAt)
   return (
     <li>
       <div>
@@ -167,6 +169,7 @@ const Person = memo(function Person({ position, ...person }: AlarmRecipient & { 
         )}
       </div>
       <SeenSafeButton person={person} position={position} />
+      {status === 'help' && <HelpMessages person={person.personId} />}
     </li>
   )
 })

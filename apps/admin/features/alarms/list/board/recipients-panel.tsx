@@ -14,6 +14,7 @@ import { AlarmsContext, useAlarms } from '../../store/use-alarms.ts'
 import { ListedAlarm } from '../listed-alarm.tsx'
 import css from './board.module.css'
 import { Board } from './board.tsx'
+import { HelpMessagesProvider } from './help-messages.tsx'
 import { RollCallContext } from './seen-safe-button.tsx'
 
 const columns: CsvColumns<AlarmRecipient> = {
@@ -30,6 +31,8 @@ const columns: CsvColumns<AlarmRecipient> = {
   viaEscalation: (row) => row.viaEscalation === true,
   hasLeft: (row) => row.hasLeft === true,
   seenSafeBy: (row) => row.seenSafeBy ?? null,
+  helpRequestedAt: (row) => csvTime(row.helpRequestedAt ?? null),
+  helpEndedAt: (row) => csvTime(row.helpEndedAt ?? null),
 }
 
 /** For the sender and managers: the recipients of the alarm in the address. */
@@ -82,11 +85,13 @@ function Recipients({ target }: { target: AlarmRef }) {
         {alarm && <ListedAlarm alarm={alarm} />}
         {data && (
           <RollCallContext value={rollCall}>
-            <Board
-              recipients={data.recipients}
-              isRollCall={isRollCall(data.alarm)}
-              hasCounts={isForEveryone}
-            />
+            <HelpMessagesProvider alarm={data.alarm}>
+              <Board
+                recipients={data.recipients}
+                isRollCall={isRollCall(data.alarm)}
+                hasCounts={isForEveryone}
+              />
+            </HelpMessagesProvider>
           </RollCallContext>
         )}
         {data === undefined && error === null && <Loading label={t`Loading…`} />}
