@@ -8,24 +8,21 @@ import { readOutbox } from '../../../live/offline/stored-outbox.ts'
 import { countUnsentInTabs } from '../../../live/outbox/unsent-locks.ts'
 import { visitNext } from '../../../live/sign-out/other-origins.ts'
 import { signOut, signOutOnVisit } from '../../../live/sign-out/sign-out.ts'
+import { draftKeysOf, isNeeded, type Question } from './question.ts'
 import { SignOutDialog } from './sign-out-dialog.tsx'
 
 const sessionTimeoutMs = 5_000
 
-interface Question {
-  unsent: number
-  run: () => Promise<void>
-}
-
-async function countUnsent(person: string): Promise<number> {
-  const [{ sends }, answers] = await Promise.all([
+async function readUnsent(person: string): Promise<Pick<Question, 'unsent' | 'hasDrafts'>> {
+  const [outbox, answers] = await Promise.all([
     readOutbox(person),
     readRows<{ id: string }>(person, 'answer'),
   ])
-  return countUnsentInTabs([...sends.map(({ send }) => send), ...(answers ?? [])].map(({ id }) => id))
+  const ids = [...outbox.sends.map(({ send }) => send), ...(answers ?? [])].map(({ id }) => id)
+  return { unsent: await countUnsentInTabs(ids), hasDrafts: draftKeysOf(outbox).length > 0 }
 }
 
-/** @returns the question, if unsent messages need one */
+/** @returns the question, if drafts or unsent messages need one */
 async function continueSignOut(): Promise<Question | null> {
   const request = new URLSearchParams(window.location.hash.slice(1))
   const sessions = request.get('sessions')?.split(',')
@@ -44,8 +41,9 @@ async function continueSignOut(): Promise<Question | null> {
     return null
   }
   const run = () => (returns ? signOutOnVisit(me.sessionId).then(leave) : signOut(me.sessionId))
-  const unsent = await countUnsent(me.personId)
-  if (unsent > 0) return { unsent, run }
+  // The page at which the sign-out began has asked about the user's duty.
+  const question = { ...(await readUnsent(me.personId)), isOnDuty: false, run }
+  if (isNeeded(question)) return question
   await run()
   return null
 }
@@ -64,12 +62,11 @@ export function SignOutPage() {
       <span className="hf-spinner" role="progressbar" aria-label={t`Loading`} />
       {question !== null && (
         <SignOutDialog
-          unsent={question.unsent}
+          {...question}
           run={() => {
             isConfirmed.current = true
             return question.run()
           }}
-          title={t`Sign out and delete unsent messages?`}
           onClose={() => isConfirmed.current || window.location.replace(paths.messages())}
         />
       )}
