@@ -1,10 +1,13 @@
 'use client'
 import type { ChannelMembership } from '@holdfast/api/contract/channels'
+import { isManager } from '@holdfast/api/contract/permissions/facts'
 import { t } from '@lingui/core/macro'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api } from '../../../lib/api.ts'
+import { failureOf } from '../../../lib/errors.ts'
 import { isPaged } from '../../../live/channels/member-pages.ts'
+import { useTakenFaults } from '../../alarms/duty/taken-faults.tsx'
 
 /** A person or a group that is about to be removed. */
 export interface Removal {
@@ -26,6 +29,9 @@ export function ChannelRemoveMember({
   onClose,
 }: RemoveProps) {
   const toasts = useToasts()
+  const taken = useTakenFaults(channel.id, id, channel.myRole !== undefined)
+  // Staff outside the channel cannot read its faults, and a group's members may have other memberships.
+  const isUnlisted = kind === 'groups' || !isManager(channel)
   const remove = async () => {
     const omitMembers = isPaged(channel)
     const after = await api.channels.removeMembers.mutate({ id: channel.id, [kind]: [id], omitMembers })
@@ -41,6 +47,7 @@ export function ChannelRemoveMember({
         title: t`${name} is still a member`,
         text: t`The group ${group} is in this channel.`,
       })
+    else await taken.handBack((error) => toasts.failure(failureOf(error)))
   }
   return (
     <ConfirmDialog
@@ -51,6 +58,7 @@ export function ChannelRemoveMember({
           : t`Remove the group ${name} from ${{ channel: channel.title }}?`
       }
       confirm={t`Remove`}
+      isReady={!taken.isLoading}
       run={remove}
       onClose={onClose}
     >
@@ -59,12 +67,19 @@ export function ChannelRemoveMember({
           <strong>{t`This is equipment or a program. Its alarms and messages for this channel will be dropped, and nobody here will be rung.`}</strong>
         </p>
       ) : (
-        <p>
-          {kind === 'members'
-            ? t`They lose access to the channel immediately.`
-            : t`People who are members only through this group lose access to the channel immediately.`}{' '}
-          {channel.kind === 'open' && t`Anyone can join an open channel again.`}
-        </p>
+        <>
+          <p>
+            {kind === 'members'
+              ? t`They lose access to the channel immediately.`
+              : t`People who are members only through this group lose access to the channel immediately.`}{' '}
+            {channel.kind === 'open' && t`Anyone can join an open channel again.`}
+          </p>
+          <p>{t`Any duty shift in this channel that nobody else holds becomes a gap, in which alarms ring the whole channel.`}</p>
+          {taken.consequence ??
+            (isUnlisted && (
+              <p>{t`Faults that they have taken stay taken until someone hands them back or clears them.`}</p>
+            ))}
+        </>
       )}
     </ConfirmDialog>
   )
