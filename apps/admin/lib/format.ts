@@ -1,5 +1,5 @@
 /** Numbers, sizes, ages and dates in the page's locale. Times are milliseconds since 1970. */
-import { deadlineParts } from '@holdfast/api/contract/duration'
+import { deadlineParts, englishUnits } from '@holdfast/api/contract/duration'
 import { sizeText } from '@holdfast/api/contract/size-text'
 import { t } from '@lingui/core/macro'
 import { i18n, language } from './i18n.ts'
@@ -27,7 +27,6 @@ export const formatPercent = (value: number) =>
   `${value < 10 ? decimal().format(value) : integer().format(value)} %`
 
 const sizeUnits = ['byte', 'kilobyte', 'megabyte', 'gigabyte', 'terabyte'] as const
-const englishUnits = { millisecond: 'ms', second: 's', minute: 'min', hour: 'h', day: 'd' } as const
 const unitFormats = new Map<string, Intl.NumberFormat>()
 
 function formatUnit(value: number, unit: string): string {

@@ -106,6 +106,9 @@ test('the 4 states and shelving', async () => {
   expect(await run('shelve', channel, fan, '--for=2h', '--reason=Known')).toMatch(
     /^Shelved "Fan stopped" from/,
   )
+  const [notice] = (await ann.api.messages.page.query({ channel, limit: 1 })).entries
+  expect(notice?.data?.shelves).toMatchObject({ channel, seq: Number(fan) })
+  expect(JSON.stringify(notice)).not.toContain('Fan stopped')
   expect(await run('silence', 'list', channel)).toMatch(/shelved .* fan \/ 10.0.0.7 .* Known/)
   expect(await run('alarms', channel)).toMatch(/silenced until .*Fan stopped/)
   expect(await run('faults', channel, '--search=fan')).toMatch(/shelved until .*Fan stopped.*1 silenced/s)

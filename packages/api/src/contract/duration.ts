@@ -27,6 +27,9 @@ export const unitNames = {
   w: 'week',
   y: 'year',
 } as const
+
+/** English uses these symbols instead of those of `Intl`, such as "hr". */
+export const englishUnits = { millisecond: 'ms', second: 's', minute: 'min', hour: 'h', day: 'd' } as const
 export type TimeUnit = keyof typeof unitNames
 
 /**

@@ -52,6 +52,8 @@ export interface MessageData {
     /** IDs of the duty roles that it rings first. */
     roles?: string[] | undefined
   }
+  /** Of a notice: the alarm whose fault was shelved. Only the core sets it. */
+  shelves?: AlarmRef & { seq: number }
   /** The message or reaction was imported from another chat server. It counts as read and notifies nobody. */
   imported?: true
   [field: string]: unknown

@@ -6,7 +6,7 @@ import { UserClockIcon } from '@patternfly/react-icons/dist/esm/icons/user-clock
 import { WrenchIcon } from '@patternfly/react-icons/dist/esm/icons/wrench-icon'
 import { useState } from 'react'
 import { Tag } from '../../../components/chat/tag.tsx'
-import { formatList, formatNumber } from '../../../lib/format.ts'
+import { formatNumber } from '../../../lib/format.ts'
 import { changeQuery } from '../../../lib/navigation/page-query.ts'
 import { paths } from '../../../lib/paths.ts'
 import { isPaged } from '../../../live/channels/member-pages.ts'
@@ -15,7 +15,7 @@ import { useSession } from '../../../session/use-session.ts'
 import css from './channel-bar.module.css'
 import { holderNames, nextText, untilText } from './duty-text.ts'
 import { firstRung } from './roles.ts'
-import { SilenceList, silencesTitle, silenceTitle } from './silence-list.tsx'
+import { SilenceList, SilenceNames, silencesTitle } from './silence-list.tsx'
 
 const shownRoles = 2
 
@@ -55,7 +55,9 @@ export function ChannelBar({ roles, silences, isOutdated }: ChannelBarProps) {
             <b data-warning>
               {silencesTitle(silences)} ({formatNumber(silences.length)})
             </b>{' '}
-            <small>{formatList(silences.map(silenceTitle))}</small>
+            <small>
+              <SilenceNames silences={silences} />
+            </small>
           </span>
         </button>
       )}

@@ -1,8 +1,14 @@
 'use client'
+import type { AlarmView } from '@holdfast/api/contract/alarm-state'
+import { faultLimits } from '@holdfast/api/contract/fault-list'
 import type { SilenceView } from '@holdfast/api/contract/silences'
 import { plural, t } from '@lingui/core/macro'
+import { useQuery } from '@tanstack/react-query'
+import { Fragment } from 'react'
+import { trpc } from '../../../lib/api.ts'
 import { shorten } from '../../../lib/text/shorten.ts'
 import { shownName } from '../../../lib/text/shown-name.ts'
+import { useEntryText } from '../../../live/use-entry-text.ts'
 import { useOperation } from '../../../live/use-operation.ts'
 import { isolated } from '../card/alarm-state.tsx'
 import css from '../card/alarms.module.css'
@@ -15,7 +21,7 @@ const previewCharacters = 80
 /** The key of a fault that only its text identifies is a hash. */
 const isHashed = (key: string | null): boolean => /^text:\S{16,}$/.test(key ?? '')
 
-export function silenceTitle({ source, alarmKey }: SilenceView): string {
+function silenceTitle({ source, alarmKey }: SilenceView): string {
   const parts = isHashed(alarmKey) ? [] : (alarmKey?.split('\n') ?? [])
   // A device's key starts with its name.
   const fault = parts[0] === source?.name ? parts.slice(1) : parts
@@ -27,22 +33,33 @@ export function silencesTitle(silences: readonly SilenceView[]): string {
   return silences.some(({ shelved }) => shelved) ? t`Maintenance and shelved faults` : t`Maintenance`
 }
 
-/** The text of the fault that a hashed key names, if this tab knows its alarm. */
-function FaultText({ silence: { channel, source, alarmKey } }: { silence: SilenceView }) {
-  const text = useAlarms(
-    ({ all }) =>
-      all.find((each) => each.channel === channel && each.from === source?.id && each.shelveKey === alarmKey)
-        ?.text,
-  )
-  return (
-    text && (
-      <>
-        {' '}
-        · <bdi>{shorten(text, previewCharacters, 1)}</bdi>
-      </>
-    )
-  )
+/** Names a shelved fault by the current text of its alarm, because its key may mean nothing to a reader. */
+function SilenceName({ silence }: { silence: SilenceView }) {
+  const { channel, source, alarmKey, shelved } = silence
+  const isOneFault = shelved === true || isHashed(alarmKey)
+  const isNamed = (each: AlarmView) =>
+    isOneFault &&
+    each.channel === channel &&
+    each.from === source?.id &&
+    (each.alarmKey ?? each.shelveKey) === alarmKey
+  const query = { state: 'silenced' as const, channels: [channel], limit: faultLimits.pageRows }
+  const { data } = useQuery(trpc.alarms.faults.queryOptions(query, { enabled: isOneFault }))
+  // An event that has ended is not listed, but this tab may know its alarm.
+  const known = useAlarms(({ all }) => all.find(isNamed))
+  const alarm = data?.faults.find(isNamed) ?? known
+  const text = useEntryText(alarm?.text ?? '', alarm)
+  if (!source || text === '') return silenceTitle(silence) || `#${silence.channelName}`
+  return [source.displayName, shorten(text, previewCharacters, 1)].map(isolated).join(' · ')
 }
+
+/** The separator is no comma, because a fault's text may have one. */
+export const SilenceNames = ({ silences }: { silences: readonly SilenceView[] }) =>
+  silences.map((silence, index) => (
+    <Fragment key={`${silence.channel} ${silence.id}`}>
+      {index > 0 && ' | '}
+      <SilenceName silence={silence} />
+    </Fragment>
+  ))
 
 export function SilenceList({ silences, showsChannel }: { silences: SilenceView[]; showsChannel?: boolean }) {
   const perform = useOperation()
@@ -55,8 +72,7 @@ export function SilenceList({ silences, showsChannel }: { silences: SilenceView[
           <li key={`${channel} ${id}`} className={css.card} data-listed>
             <div className={css.state}>
               <p className={css.text}>
-                {silenceTitle(silence)}
-                {isHashed(silence.alarmKey) && <FaultText silence={silence} />}
+                <SilenceName silence={silence} />{' '}
               </p>
               <p>
                 <bdi>{silence.reason}</bdi>

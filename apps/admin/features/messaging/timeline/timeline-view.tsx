@@ -23,6 +23,7 @@ import { unreadText, type WaitingMessage as Waiting } from '../../../live/live-s
 import type { PendingSend } from '../../../live/outbox/sends.ts'
 import type { Author } from '../../../live/people/author.tsx'
 import { EntryText } from '../../../live/use-entry-text.ts'
+import { ShelvedFault } from '../../alarms/card/shelved-fault.tsx'
 import { useAlarms } from '../../alarms/store/use-alarms.ts'
 import type { MessageActions } from '../messages/message-actions.ts'
 import { closesGroup, timeline } from '../messages/timeline.ts'
@@ -248,6 +249,7 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
                   </>
                 )}
                 <EntryText text={item.entry.body} of={item.entry} />
+                {item.entry.data?.shelves && <ShelvedFault notice={item.entry} />}
               </p>
             )
           const { entry } = item

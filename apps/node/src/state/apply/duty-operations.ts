@@ -2,10 +2,13 @@
 
 import { hash } from 'node:crypto'
 import { deadlineValue } from '@holdfast/api/contract/duration'
+import type { MessageData } from '@holdfast/api/contract/message-data'
 import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { operations } from '@holdfast/api/contract/operations'
 import { newAlarmSender } from '../alarm-policy.ts'
+import { faultKeyOf } from '../alarms/alarm.ts'
 import { AlarmRows } from '../alarms/alarm-rows.ts'
+import { alarmRefOf } from '../alarms/alarm-view.ts'
 import type { Applying } from '../applying.ts'
 import type { Participant } from '../conversation.ts'
 import { admitDutyOperation, admitSilenceOperation } from '../duty/admit.ts'
@@ -18,7 +21,11 @@ import { actorOf, timeOf } from './alarms.ts'
 import { append, type Stored, storedBefore, writtenByNode } from './entries.ts'
 
 /** @returns the text of the notice; null: nothing has changed */
-type Change = (applying: Applying, operation: Operation, by: Participant) => NodeText | null
+type Change = (
+  applying: Applying,
+  operation: Operation,
+  by: Participant,
+) => (NodeText & Pick<MessageData, 'shelves'>) | null
 
 const withNotice =
   (change: Change) =>
@@ -27,11 +34,12 @@ const withNotice =
     const clientId = `${operations[name].kind}-${hash('sha256', operation.clientId, 'base64url')}`
     const earlier = storedBefore(applying, { channelNo, personNo, clientId, kind: 'notice' })
     if (earlier) return earlier
-    const text = change(applying, operation, by)
-    if (text === null) return { seq: 0, duplicate: true }
+    const notice = change(applying, operation, by)
+    if (notice === null) return { seq: 0, duplicate: true }
+    const { shelves, ...text } = notice
     return append(applying, {
       ...by,
-      ...writtenByNode(applying, text),
+      ...writtenByNode(applying, text, shelves && { shelves }),
       kind: 'notice',
       clientId,
       writtenAt,
@@ -71,6 +79,22 @@ export const applyRelease = withNotice((applying, operation, by) => {
   return msg`Released the duty role "${role.name}".`
 })
 
+/** A key means little to colleagues. The notice refers to the alarm, because a copy of its text would outlive the message. */
+function shelvedAlarm(
+  applying: Applying,
+  channelNo: number,
+  source: string | null,
+  key: string | null,
+): Pick<MessageData, 'shelves'> {
+  const senderNo = applying.directory.people.get(source ?? '')?.no
+  if (senderNo === undefined || key === null) return {}
+  const rows = new AlarmRows(applying)
+  const alarm =
+    rows.latestWithKey({ channelNo, senderNo }, key) ??
+    rows.openIn(channelNo).find((each) => each.senderNo === senderNo && faultKeyOf(each) === key)
+  return alarm ? { shelves: { ...alarmRefOf(applying.directory, alarm), seq: alarm.seq } } : {}
+}
+
 export const applySilence = withNotice((applying, operation, by) => {
   const { directory } = applying
   const [actor, target, at] = [actorOf(by.person), by.channel.id, timeOf(applying, operation)]
@@ -99,6 +123,10 @@ export const applySilence = withNotice((applying, operation, by) => {
     return msg`Ended the maintenance silence of "${subject}".`
   }
   applying.audit(actor, { action: 'alarm.silenced', target, detail: { source, key, until, reason: note } })
-  if (shelved) return msg`Shelved "${subject}" for ${deadlineValue(until - at)}: "${note}".`
+  if (shelved)
+    return {
+      ...msg`Shelved "${subject}" for ${deadlineValue(until - at)}: "${note}".`,
+      ...shelvedAlarm(applying, by.channel.no, source, key),
+    }
   return msg`Silenced "${subject}" for ${deadlineValue(until - at)} of maintenance: "${note}".`
 })

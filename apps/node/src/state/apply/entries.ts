@@ -1,5 +1,6 @@
 /** How an entry comes into a channel: the next sequence, one row, one frame. */
 
+import type { MessageData } from '@holdfast/api/contract/message-data'
 import { type EntryKind, entryKinds } from '@holdfast/api/contract/names'
 import { inEnglish, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { OperationKind } from '@holdfast/api/contract/protocol'
@@ -100,9 +101,11 @@ export function append(applying: Applying, entry: NewEntry): Stored {
 export function writtenByNode(
   { directory }: Applying,
   text: NodeText,
+  more?: MessageData,
 ): Pick<NewEntry, 'stored' | 'body' | 'data' | 'files' | 'priority' | 'target'> {
   const body = inEnglish(text)
-  const data = nodeTextData(directory, body, text)
+  const textData = nodeTextData(directory, body, text)
+  const data = more ? { ...textData, ...more } : textData
   return {
     stored: body,
     body,

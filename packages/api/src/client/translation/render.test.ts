@@ -50,6 +50,9 @@ test('only the message without a translation stays English', () => {
   )
 })
 
+test('an English duration has the symbols of the dialogs', () =>
+  expect(rendererOf({ locale: 'en-US' })(durationValue(3_600_000, '1h'))).toBe('1 h'))
+
 describe('a time', () => {
   const at = Date.UTC(2026, 0, 2, 3, 4)
 

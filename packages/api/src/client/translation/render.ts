@@ -1,5 +1,6 @@
 /** Renders the node's texts for 1 language, in the browser and for pagers. */
 import { type Messages, setupI18n } from '@lingui/core'
+import { englishUnits } from '../../contract/duration.ts'
 import { fillIn, inEnglish, type NodeText, nameText, type TextValue } from '../../contract/node-text.ts'
 
 /** By the ID of a text: the sentence that is shown in its place, built from the rendered values. */
@@ -30,8 +31,10 @@ const units = [
 const maxCount = 120
 
 function formatDuration(locale: string, durationMs: number): string {
-  const format = (count: number, unit: string) =>
-    count.toLocaleString(locale, { style: 'unit', unit, numberingSystem: 'latn' })
+  const format = (count: number, unit: keyof typeof englishUnits) =>
+    /^en\b/.test(locale)
+      ? `${count} ${englishUnits[unit]}`
+      : count.toLocaleString(locale, { style: 'unit', unit, numberingSystem: 'latn' })
   let rest = Math.ceil(durationMs / 1000)
   const [wholeUnit, wholeSeconds] = units.find(([, seconds]) => rest > 0 && rest % seconds === 0) ?? units[3]
   if (rest / wholeSeconds <= maxCount) return format(rest / wholeSeconds, wholeUnit)

@@ -4,12 +4,12 @@ import { plural, t } from '@lingui/core/macro'
 import { useCallback, useState } from 'react'
 import { TextButton } from '../../../../components/chat/text-button.tsx'
 import { useNow } from '../../../../components/hooks/use-now.ts'
-import { formatDate, formatList, formatNumber, formatTimeWithSeconds } from '../../../../lib/format.ts'
+import { formatDate, formatNumber, formatTimeWithSeconds } from '../../../../lib/format.ts'
 import { EntryText } from '../../../../live/use-entry-text.ts'
 import { AlarmState } from '../../card/alarm-state.tsx'
 import { type Fault, stateOfFault } from '../../card/fault.ts'
 import { StateLabel, stateNames } from '../../card/state-label.tsx'
-import { silencesTitle, silenceTitle } from '../../duty/silence-list.tsx'
+import { SilenceNames, silencesTitle } from '../../duty/silence-list.tsx'
 import { useSilences } from '../../store/use-silences.ts'
 import { changeList, filtersOf, isFiltered, useListAddress } from '../list-address.ts'
 import { OriginText } from '../listed-alarm.tsx'
@@ -82,8 +82,8 @@ export function WallPage() {
         {hidden > 0 && <strong>{plural(hidden, { one: '# more alarm', other: '# more alarms' })}</strong>}
         {(isFiltered(address) || state) && <strong>{t`Filters are set`}</strong>}
         <p>
-          {silences.length > 0 &&
-            `${silencesTitle(silences)}: ${formatList(silences.map((each) => silenceTitle(each) || `#${each.channelName}`))}`}
+          {silences.length > 0 && `${silencesTitle(silences)}: `}
+          <SilenceNames silences={silences} />
         </p>
         <TextButton onClick={leave}>{t`Exit wall view`}</TextButton>
       </footer>
