@@ -174,6 +174,8 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
 
   await test.step('the focus stays in the list', async () => {
     await page.mouse.move(0, 0)
+    await page.getByRole('button', { name: 'Alarms 2' }).press('F6')
+    await expect(page.locator(':focus')).toContainText(/^Ringing.*Smoke/)
     await rows('Active').nth(2).getByRole('button', acknowledge).press('Enter')
     await expect(rows('Active')).toHaveCount(3)
     await expect(page.locator(':focus')).toContainText('Pump still failed')
@@ -225,6 +227,8 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
     await page.getByRole('dialog').getByRole('button', { name: 'Shelve' }).click()
     await expect(banner(page)).toHaveCount(0)
     await expect(message(sigrid.page, 'Freezer is warm')).toContainText('Shelved by')
+    await expect(sigrid.page.getByRole('button', { name: /^Shelved/ })).toContainText('Freezer is warm')
+    await expect(sigrid.page.getByText(/Shelved ".*" for 1 h:/)).toContainText('Freezer is warm')
     await expect(rows('Active')).toHaveText([/^Shelved.*Shelved by .Ingrid Holm. until.*Defrosting/])
     await expect(page.getByRole('button', { name: 'Unshelve' })).toHaveCount(1)
     await expect(page.getByRole('main').getByText('Defrosting')).toHaveCount(1)
@@ -243,7 +247,24 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
     await expect(banner(sigrid.page)).toContainText(/Handed back by .Ingrid Holm/)
     await banner(sigrid.page).getByRole('button', { name: 'Escalate now' }).click()
     await tab('Active').click()
-    await expect(rows('Active')).toHaveText([/^Ringing.*Overdue.*Escalated by .Sigrid Berg/])
+    await expect(rows('Active')).toHaveText([/^Ringing.*Escalated by .Sigrid Berg/])
+    await expect(rows('Active')).not.toContainText('Overdue')
+  })
+
+  await test.step('removing a member hands back the fault that they have taken', async () => {
+    await rows('Active').getByRole('button', acknowledge).press('Enter')
+    await post('Gate open', { ack, alarmKey: 'gate' })
+    await rows('Active').filter({ hasText: 'Gate open' }).getByRole('button', acknowledge).press('Enter')
+    await expect(message(sigrid.page, 'Gate open')).toContainText('Taken by')
+    await asOwner(node, (call) =>
+      call('channels.setMemberRole', { id: channel.id, person: sigrid.id, role: 'manager' }),
+    )
+    await sigrid.page.getByRole('button', { name: /^Show \d+ members/ }).click()
+    await sigrid.page.getByRole('button', { name: 'Manage Ingrid Holm' }).click()
+    await sigrid.page.getByRole('menuitem', { name: 'Remove from channel' }).click()
+    await expect(sigrid.page.getByRole('dialog')).toContainText(/becomes a gap.*handed back.*Gate open/)
+    await sigrid.page.getByRole('button', { name: 'Remove', exact: true }).click()
+    await expect(message(sigrid.page, 'Gate open')).toContainText('Handed back by')
   })
 })
 

@@ -2,7 +2,7 @@ import { type Locator, type Page, request } from '@playwright/test'
 import { addPerson, asOwner, mutate, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { runHoldfast, startNode } from './node.ts'
-import { addChannel, chooseAction, chooseAlarm, message, openChannel } from './talk.ts'
+import { addChannel, chooseAccountItem, chooseAction, chooseAlarm, message, openChannel } from './talk.ts'
 import { countTones, playedTones } from './tones.ts'
 
 const banner = (page: Page) => page.getByRole('alert').filter({ hasText: /to acknowledge/ })
@@ -47,6 +47,8 @@ test('a site plans a duty role, then hands over, silences and clears an alarm du
     await dialog.getByRole('combobox', { name: 'Channel' }).selectOption(channel.id)
     await press(dialog, 'Create')
     await press(ana, 'Create plan')
+    await press(dialog, 'Use a template')
+    await expect(dialog.getByLabel('First day')).toHaveCount(1)
     await press(dialog, 'Paste a table')
     await dialog.getByLabel('Cells from a spreadsheet').fill('\t\t\tDay 1\nAll day\t0:00\t24:00\tAnna Keller')
     await press(dialog, 'Fill the grid')
@@ -73,6 +75,10 @@ test('a site plans a duty role, then hands over, silences and clears an alarm du
     await expect(ana.getByRole('button', { name: /Ben Dahl.*Override/ })).toBeVisible()
     await expectAccessible(ana)
     await openChannel(ana, pier, channel)
+    await expect(ana.getByRole('button', { name: /^You are on duty/ })).toBeVisible()
+    await chooseAccountItem(ana, 'Sign out')
+    await expect(dialog).toContainText('alarms cannot ring this browser')
+    await press(dialog, 'Cancel')
     await press(ana, 'Channel menu')
     await ana.getByRole('menuitem', { name: 'Alarm settings' }).click()
     await press(dialog, 'Edit follow-through')

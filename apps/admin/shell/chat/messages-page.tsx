@@ -146,7 +146,7 @@ function Chat() {
         <section
           ref={conversation}
           className={css.conversation}
-          data-region={channel === undefined ? '' : undefined}
+          data-region={channel === undefined ? (isAlarms ? 'li > [data-state]' : '') : undefined}
           aria-label={
             channel ? channelTitle(channel) : isAlarms ? t`Alarms` : isDuty ? t`Duty` : t`Conversation`
           }

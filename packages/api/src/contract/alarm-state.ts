@@ -110,6 +110,8 @@ export interface AlarmView extends AlarmRef {
   handedBackBy?: AlarmActor
   /** The person who last escalated the alarm before a step was due. */
   escalatedBy?: AlarmActor
+  /** The person who marked the fault as cleared. Absent: its source sent the all-clear. */
+  clearedBy?: AlarmActor
   /** Display name of the roll call's leader who has marked the user as safe. */
   seenSafeBy?: string
   /** It lists the events of a maintenance silence. Its state is `cleared`, so it rings once and does not escalate. */

@@ -35,7 +35,7 @@ export function revisionText({ reopened, handedBackBy }: Alarm): string {
   return reopened ? t`Not cleared` : t`Alarm updated`
 }
 
-/** The role `timer` keeps screen readers from announcing every tick. */
+/** The role `timer` keeps screen readers from announcing every tick. An early escalation ends the countdown before the deadline. */
 export function Countdown({ alarm }: { alarm: Alarm }) {
   useNow()
   const leftMs = alarm.dueAt - performance.now()
@@ -45,7 +45,9 @@ export function Countdown({ alarm }: { alarm: Alarm }) {
     <span role="timer" data-overdue={leftMs <= 0}>
       {leftMs > 0
         ? t`Due in ${{ duration: formatDuration(Math.ceil(leftMs / unitMs) * unitMs) }}`
-        : t`Overdue`}
+        : alarm.escalatedBy
+          ? escalatedText(alarm.escalatedBy)
+          : t`Overdue`}
     </span>
   )
 }
@@ -62,7 +64,7 @@ function headline(alarm: Alarm): string | null {
       return takenText(alarm, by)
     }
     case 'all-clear':
-      return t`All-clear at ${time}`
+      return clearedText(alarm, closed.at)
     case 'cancelled':
       return closed.by
         ? t`Cancelled by ${{ name: isolated(shownName(closed.by.displayName)) }} at ${time}`
@@ -71,6 +73,16 @@ function headline(alarm: Alarm): string | null {
       return t`Expired at ${time}`
   }
 }
+
+function clearedText(alarm: Alarm, at: number): string {
+  const time = timeIn(alarm, at)
+  return alarm.clearedBy
+    ? t`Cleared by ${{ name: isolated(shownName(alarm.clearedBy.displayName)) }} at ${time}`
+    : t`All-clear at ${time}`
+}
+
+const escalatedText = ({ displayName }: NonNullable<Alarm['escalatedBy']>) =>
+  t`Escalated by ${{ name: isolated(shownName(displayName)) }}`
 
 const takenText = (alarm: Alarm, { displayName, at }: NonNullable<Alarm['takenBy']>) =>
   t`Taken by ${{ name: isolated(shownName(displayName)) }} at ${{ time: timeIn(alarm, at) }}`
@@ -127,11 +139,9 @@ export function AlarmState({ alarm, origin }: { alarm: Fault; origin: ReactNode 
       {isClosedByAllClear && ack.from === 'any' && (takenBy || !alarm.reopened) && (
         <span>{takenBy ? takenText(alarm, takenBy) : t`Not acknowledged`}</span>
       )}
-      {!isClosedByAllClear && clearedAt !== undefined && (
-        <span>{t`All-clear at ${{ time: timeIn(alarm, clearedAt) }}`}</span>
-      )}
-      {closed === null && alarm.escalatedBy && (
-        <span>{t`Escalated by ${{ name: isolated(shownName(alarm.escalatedBy.displayName)) }}`}</span>
+      {!isClosedByAllClear && clearedAt !== undefined && <span>{clearedText(alarm, clearedAt)}</span>}
+      {closed === null && !hasDeadline && alarm.escalatedBy && (
+        <span>{escalatedText(alarm.escalatedBy)}</span>
       )}
       {canManage && helpRequests > 0 && <b>{helpText(helpRequests)}</b>}
       {canManage && ack.from === 'all' && (

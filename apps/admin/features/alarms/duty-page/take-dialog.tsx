@@ -12,6 +12,7 @@ import { formatDuration } from '../../../lib/format.ts'
 import { usePerform } from '../../../live/use-operation.ts'
 import { useSession } from '../../../session/use-session.ts'
 import { holderNames, momentText } from '../duty/duty-text.ts'
+import { endOfDuty } from '../duty/roles.ts'
 import { reloadDuty, useDutyRoles } from '../duty/use-duty-roles.ts'
 
 const durationsMs = [1, 2, 4, 8, 12, 24].map((hours) => hours * 3_600_000)
@@ -36,6 +37,8 @@ export function TakeDialog({ role: opened, channel, timeZone, onClose }: TakeDia
   )
   const plannedEnd = data?.takeUntil === undefined ? role.until : data.takeUntil
   const until = forMs === 0 ? plannedEnd : choice === 'shift' && shift ? shift.until : now + forMs
+  const own = useQuery(trpc.duty.shifts.queryOptions({})).data?.shifts ?? []
+  const end = endOfDuty(role.id, until, own)
   const replaced = role.holders.filter((each) => each.id !== personId)
   const take = async () => {
     await perform({ t: 'takeDuty', channel, role: role.id, ...(forMs > 0 && { forMs }) })
@@ -51,10 +54,11 @@ export function TakeDialog({ role: opened, channel, timeZone, onClose }: TakeDia
       <div aria-live="polite" aria-busy={isPending}>
         <p>
           <strong>
-            {until === null
+            {end === null
               ? t`You will be on duty until you release the role.`
-              : t`You will be on duty until ${{ time: momentText(until, timeZone) }}.`}
-          </strong>
+              : t`You will be on duty until ${{ time: momentText(end, timeZone) }}.`}
+          </strong>{' '}
+          {end !== until && t`This includes your own next shift.`}
         </p>
         {replaced.length > 0 && (
           <p>{t`You replace ${{ names: holderNames(replaced) }}, who will be told.`}</p>

@@ -2,7 +2,7 @@ import { addDays } from '@holdfast/api/contract/date-text'
 import type { DutyRoleView } from '@holdfast/api/contract/duty'
 import { expect, test } from 'vitest'
 import { rangeOf, shiftsOn, step } from '../duty-page/calendar/layout.ts'
-import { firstRung } from './roles.ts'
+import { endOfDuty, firstRung } from './roles.ts'
 import { localDateTime } from './zoned-time.ts'
 
 const person = (id: string) => ({ id, name: id, displayName: id })
@@ -14,6 +14,12 @@ test.each([
   ['2027-12-31T23:00Z', '2028-01-01T00:00'],
 ])('%s is %s in Berlin', (instant, local) => {
   expect(localDateTime(Date.parse(instant), 'Europe/Berlin')).toBe(local)
+})
+
+test('a take lasts through an adjoining shift of the same role', () => {
+  const shifts = [{ role: { id: 'r', name: 'Engineer', timeZone: 'UTC' }, from: 18, until: 30 }]
+  expect([17, 18, 31, null].map((until) => endOfDuty('r', until, shifts))).toEqual([17, 30, 31, null])
+  expect(endOfDuty('other', 18, shifts)).toBe(18)
 })
 
 test('a week across a clock change has 7 dates', () => {

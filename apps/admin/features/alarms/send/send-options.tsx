@@ -89,7 +89,9 @@ function Variants({ urgency, onChange }: Pick<SendOptionsProps, 'urgency' | 'onC
           checked={priority === 'urgent'}
           onChange={({ target }) => onChange({ ...urgency, priority: target.checked ? 'urgent' : 'high' })}
         />
-        {ack ? t`Urgent: rings at least every minute` : t`Urgent: rings once, with a banner`}
+        {ack
+          ? t`Urgent: rings at least every minute`
+          : t`Urgent: shows a banner, and sounds until it is read`}
       </label>
     </div>
   )

@@ -44,7 +44,8 @@ export function sharedAlarmView(
     const person = directory.peopleByNo.get(personNo ?? 0)
     return person ? { person: person.id, displayName: person.displayName, at: when } : null
   }
-  const [handedBackBy, escalatedBy] = [alarm.handedBack, alarm.escalatedEarly].map(
+  const marked = alarm.fault?.markedCleared?.at === clearedAt ? alarm.fault?.markedCleared : null
+  const [handedBackBy, escalatedBy, clearedBy] = [alarm.handedBack, alarm.escalatedEarly, marked].map(
     (each) => each && actor(each.personNo, each.at),
   )
   const channel = directory.channelsByNo.get(alarm.channelNo)
@@ -68,6 +69,7 @@ export function sharedAlarmView(
     ...(isReopened(alarm) && { reopened: true }),
     ...(handedBackBy && { handedBackBy }),
     ...(escalatedBy && { escalatedBy }),
+    ...(clearedBy && { clearedBy }),
     ...(help.length > 0 && { helpRequests: help.length }),
     channelName: channel?.kind === 'direct' ? null : (channel?.name ?? null),
     senderName: directory.peopleByNo.get(alarm.senderNo)?.displayName ?? '',

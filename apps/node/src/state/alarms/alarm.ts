@@ -91,6 +91,8 @@ export interface Sighting {
 export interface Fault extends Pick<FaultData, 'event' | 'readings' | 'latching' | 'isOver'> {
   /** It collects the events of a maintenance silence. */
   summary?: true | undefined
+  /** The last `clearAlarm`. It applies while `at` is the alarm's `clearedAt`. */
+  markedCleared?: { personNo: number; at: number } | undefined
   /** The priority of the latest report, if it is below the alarm's. */
   loweredTo?: number | undefined
   /** The occurrence of each active member. A fault that is no group has the 1 member `''`, if its source names the occurrence. */

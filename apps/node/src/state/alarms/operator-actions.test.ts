@@ -7,7 +7,7 @@ import { idOf } from '../machine-fixture.ts'
 import { operationText } from '../operations/codec.ts'
 import { reopenId, revisionOf, timerOf } from './alarm.ts'
 import { offeredActions } from './alarm-offers.ts'
-import { clearingFields, mayManage } from './alarm-view.ts'
+import { clearingFields, mayManage, sharedAlarmView } from './alarm-view.ts'
 
 /** Olga manages the channel, and ben is a member. */
 function site() {
@@ -28,6 +28,20 @@ function site() {
   }
   return { ...f, act, retry, markSafe, answered, offers }
 }
+
+test('an alarm names the person who marked it as cleared, but not a source', () => {
+  const { send, answer, act, alarm, clear, machine } = site()
+  const content = { text: '', files: [], earlierTexts: [], nodeTexts: [] }
+  const facts = { ...content, remainingMs: 0, recipients: 2, acknowledged: 1 }
+  const clearedBy = (sent) => sharedAlarmView(machine.machine.directory, alarm(sent), facts).clearedBy?.person
+  const first = send('Pump 1')
+  answer(ben, first)
+  act(olga, 'clearAlarm', first)
+  const second = send('Pump 1')
+  answer(ben, second)
+  clear()
+  expect([first, second].map(clearedBy)).toEqual([idOf('p', olga), undefined])
+})
 
 describe('hand back', () => {
   test.each(['k', undefined])('rings again with a new deadline, with the key %s', (alarmKey) => {

@@ -3,6 +3,7 @@ import {
   type Acknowledgement,
   type Alarm,
   type Intervention,
+  isClearable,
   type Reply,
   reopenId,
   type Sighting,
@@ -17,6 +18,14 @@ export abstract class OperatorActions extends AlarmActions {
     for (const copy of this.store.escalationsOf(alarm.id))
       if (copy.handedBack === null) this.update({ ...copy, handedBack }, 'changed')
     this.revise(alarm, { ...edit, at: handedBack.at }, { handedBack })
+  }
+
+  /** A taken alarm is closed already, so `closed.by` cannot name the person who clears it. */
+  override markCleared(id: string, at: number, by: number | null): boolean {
+    const alarm = this.store.get(id)
+    if (alarm !== undefined && isClearable(alarm) && by !== null)
+      this.update({ ...alarm, fault: { ...alarm.fault, markedCleared: { personNo: by, at } } }, 'changed')
+    return super.markCleared(id, at, by)
   }
 
   /** Only records that a step is due. The escalator of any node posts it. */

@@ -82,7 +82,8 @@ export function PlanDialog({
       )}
       {panel === 'paste' && <PastePanel onRead={(table) => editor.paste(table) && setPanel(null)} />}
       <TableProblems editor={editor} />
-      <CycleFields draft={draft} onChange={(changed) => edit({ draft: changed })} />
+      {/* A template sets its own first day and cycle. */}
+      {panel !== 'template' && <CycleFields draft={draft} onChange={(changed) => edit({ draft: changed })} />}
       {editor.lacksStart && (
         <p className={text.warning}>{t`The table has no unambiguous dates. Check the first day.`}</p>
       )}
