@@ -228,7 +228,9 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
     await expect(banner(page)).toHaveCount(0)
     await expect(message(sigrid.page, 'Freezer is warm')).toContainText('Shelved by')
     await expect(sigrid.page.getByRole('button', { name: /^Shelved/ })).toContainText('Freezer is warm')
-    await expect(sigrid.page.getByText(/Shelved ".*" for 1 h:/)).toContainText('Freezer is warm')
+    await expect(sigrid.page.locator('p', { hasText: /Shelved ".*" for 1 h:/ })).toContainText(
+      'Freezer is warm',
+    )
     await expect(rows('Active')).toHaveText([/^Shelved.*Shelved by .Ingrid Holm. until.*Defrosting/])
     await expect(page.getByRole('button', { name: 'Unshelve' })).toHaveCount(1)
     await expect(page.getByRole('main').getByText('Defrosting')).toHaveCount(1)

@@ -1,5 +1,6 @@
 'use client'
 import type { AlarmRef } from '@holdfast/api/contract/alarm-state'
+import { isManager } from '@holdfast/api/contract/permissions/facts'
 import { t } from '@lingui/core/macro'
 import { paths } from '../../../lib/paths.ts'
 import { shownName } from '../../../lib/text/shown-name.ts'
@@ -30,7 +31,8 @@ export function LocationPrompt({ alarm, onOpen }: PromptProps) {
 function Leaders({ alarm: { channel, from }, onOpen }: PromptProps) {
   const sender = usePerson(from)
   const managers = useMembers(channel).detail?.members.filter(
-    ({ id, role, isProgram, isSuspended }) => role === 'manager' && id !== from && !isProgram && !isSuspended,
+    ({ id, role, isProgram, isSuspended }) =>
+      isManager({ myRole: role }) && id !== from && !isProgram && !isSuspended,
   )
   const targets = [...(sender?.kind === 'person' ? [sender] : []), ...(managers ?? [])]
     .slice(0, leadersMax)

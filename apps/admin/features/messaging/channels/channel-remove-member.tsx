@@ -7,7 +7,7 @@ import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api } from '../../../lib/api.ts'
 import { failureOf } from '../../../lib/errors.ts'
 import { isPaged } from '../../../live/channels/member-pages.ts'
-import { useTakenFaults } from '../../alarms/duty/taken-faults.tsx'
+import { useTakenFaults } from './taken-faults.tsx'
 
 /** A person or a group that is about to be removed. */
 export interface Removal {

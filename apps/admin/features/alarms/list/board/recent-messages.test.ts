@@ -1,5 +1,6 @@
+import { setImmediate } from 'node:timers/promises'
 import type { Entry } from '@holdfast/api/contract/frames'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import { followRecent, pagesMax, type RecentMessages } from './recent-messages.ts'
 
 const entry = (seq: number, more: Partial<Entry> = {}): Entry => ({
@@ -31,7 +32,8 @@ test('the messages since an alarm include thread replies, and follow changes dur
   const bodies = () => seen.recent?.messages.map(({ body }) => body)
   seen.receive?.(entry(4))
   seen.receive?.(entry(5, { kind: 'edit', target: 2, body: 'Pump room' }))
-  await vi.waitFor(() => expect(bodies()).toEqual(['Pump room', 'Text 3', 'Text 4']))
+  await setImmediate()
+  expect(bodies()).toEqual(['Pump room', 'Text 3', 'Text 4'])
   seen.receive?.(entry(6, { kind: 'delete', target: 4, body: '' }))
   seen.receive?.(entry(7))
   expect(bodies()).toEqual(['Pump room', 'Text 3', '', 'Text 7'])
@@ -40,5 +42,6 @@ test('the messages since an alarm include thread replies, and follow changes dur
 
 test('a history beyond the limit is marked as truncated', async () => {
   const seen = follow(Array.from({ length: 2 * pagesMax + 3 }, (_, index) => entry(index + 1)))
-  await vi.waitFor(() => expect(seen.recent?.isTruncated).toBe(true))
+  await setImmediate()
+  expect(seen.recent?.isTruncated).toBe(true)
 })

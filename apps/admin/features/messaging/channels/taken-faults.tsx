@@ -6,9 +6,8 @@ import { t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
 import { useContext } from 'react'
 import { trpc } from '../../../lib/api.ts'
+import { EntryText } from '../../../live/use-entry-text.ts'
 import { MessagingContext } from '../../../live/use-messaging.tsx'
-import { AlarmText } from '../card/alarm-text.tsx'
-import css from '../card/lists.module.css'
 
 /** For the dialog that removes a member: the faults that they have taken and that the user may hand back. */
 export function useTakenFaults(channel: string, person: string, isMember: boolean) {
@@ -46,9 +45,11 @@ export function useTakenFaults(channel: string, person: string, isMember: boolea
       <>
         <p>{t`The faults that they have taken are handed back, and ring again now:`}</p>
         {faults.map((each) => (
-          <blockquote key={`${each.from} ${each.id}`} className={css.quote}>
-            <AlarmText alarm={each} />
-          </blockquote>
+          <p key={`${each.from} ${each.id}`} dir="auto">
+            <strong>
+              <EntryText text={each.text} of={each} />
+            </strong>
+          </p>
         ))}
       </>
     )
