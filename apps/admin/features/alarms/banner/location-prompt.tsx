@@ -30,9 +30,10 @@ export function LocationPrompt({ alarm, onOpen }: PromptProps) {
 /** The sender, unless it is a program, and then the channel's managers. */
 function Leaders({ alarm: { channel, from }, onOpen }: PromptProps) {
   const sender = usePerson(from)
-  const managers = useMembers(channel).detail?.members.filter(
+  const { detail } = useMembers(channel)
+  const managers = detail?.members.filter(
     ({ id, role, isProgram, isSuspended }) =>
-      isManager({ myRole: role }) && id !== from && !isProgram && !isSuspended,
+      isManager({ ...detail, myRole: role }) && id !== from && !isProgram && !isSuspended,
   )
   const targets = [...(sender?.kind === 'person' ? [sender] : []), ...(managers ?? [])]
     .slice(0, leadersMax)
