@@ -149,6 +149,8 @@ test('renewing replaces the session in every tab, and signing out ends it withou
 
   await page.getByRole('button', { name: `Account menu for ${person.name}` }).click()
   await page.getByRole('menuitem', { name: 'Sign out' }).click()
+  // The other tab has a draft.
+  await page.getByRole('dialog').getByRole('button', { name: 'Sign out' }).click()
   await expect(page).toHaveURL(/\/login/)
   await page.goto(`${node.url}/settings`)
   for (const each of [page, chat]) {
