@@ -9,7 +9,7 @@ type Kind =
   | Exclude<RecordKind, 'setting'>
   /** By channel ID. */
   | 'entries'
-  /** By channel ID. */
+  /** By channel ID, and by channel ID and person ID with a space between. */
   | 'marks'
   /** By channel ID: any change of an alarm. */
   | 'faults'
@@ -103,7 +103,10 @@ export function topicsOf(
         add('entries', channelId(effect.channelNo))
         break
       case 'marks':
-        for (const { channelNo } of effect.marks) add('marks', channelId(channelNo))
+        for (const { channelNo, personNo } of effect.marks) {
+          add('marks', channelId(channelNo))
+          add('marks', `${channelId(channelNo)} ${personId(personNo)}`)
+        }
         break
       case 'pending':
         queued(effect)
