@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import Database from 'better-sqlite3'
+import { isUnusableBy } from '../../state/apply/backup.ts'
 import { readSetting } from '../../state/settings/settings.ts'
 
 /** Migrations that the databases of a data folder have, by database; none when there is no database. */
@@ -23,13 +24,15 @@ function migrationsOf(file: string): string[] {
   }
 }
 
-/** When the newest backup of any node was made, in milliseconds since 1970; null when none is known. */
+/** When the newest backup of any node was made, in milliseconds since 1970; null when none is known, or a test found it damaged. */
 export function newestBackupAt(nodeFolder: string): number | null {
   const file = join(nodeFolder, 'cluster.db')
   if (!existsSync(file)) return null
   const database = new Database(file, { readonly: true, fileMustExist: true })
   try {
-    const times = Object.values(readSetting(database, 'backup-made')).map(({ at }) => at)
+    const failures = readSetting(database, 'backup-failures')
+    const made = Object.values(readSetting(database, 'backup-made'))
+    const times = made.filter((each) => !isUnusableBy(failures, each)).map(({ at }) => at)
     return times.length === 0 ? null : Math.max(...times)
   } finally {
     database.close()

@@ -108,6 +108,11 @@ test('the age of the newest backup is told', async () => {
   expect(await backup()).toMatchObject({ level: 'ok', found: '5 hours old' })
   database.prepare('UPDATE setting SET value = ?').run(made(72))
   expect(await backup()).toMatchObject({ level: 'warn', found: 'The newest backup is 72 hours old.' })
+  const damaged = { file: 'b.hfb', sha256: 'ab', index: 9, at: Date.now() }
+  database.prepare('UPDATE setting SET value = ?').run(JSON.stringify({ n_b: damaged }))
+  const failures = JSON.stringify([{ ...damaged, fault: 'damaged' }])
+  database.prepare("INSERT INTO setting VALUES ('backup-failures', ?)").run(failures)
+  expect(await backup()).toMatchObject({ level: 'warn' })
   database.close()
 })
 

@@ -39,9 +39,10 @@ export const isSameBackup = (a: BackupIdentity, b: BackupIdentity): boolean =>
 
 /** Whether a test found that nothing can be restored from the backup. One that only lacks attached files is still usable. */
 export const isUnusable = ({ settings }: Pick<Directory, 'settings'>, backup: BackupIdentity): boolean =>
-  settings
-    .get('backup-failures')
-    .some((each) => isSameBackup(each, backup) && (each.fault === 'damaged' || each.fault === 'forged'))
+  isUnusableBy(settings.get('backup-failures'), backup)
+
+export const isUnusableBy = (failures: readonly BackupTestFailedInput[], backup: BackupIdentity): boolean =>
+  failures.some((each) => isSameBackup(each, backup) && (each.fault === 'damaged' || each.fault === 'forged'))
 
 /** Proofs that are kept, and as many failures: more than a facility keeps backups. */
 export const keptProofs = 200
