@@ -171,6 +171,7 @@ export function memberGuide(you: Reader, site: Site): Walkthrough {
         await picture('member-alarm')
         await you.select('Acknowledge', banner)
         await you.see('Taken by', message(page, 'Water on the floor'))
+        await you.see('Ended', message(page, 'Water on the floor'))
       },
       async () => {
         const ack = { withinMs: 600_000, from: 'all', rollCall: true }
@@ -201,6 +202,7 @@ export function memberGuide(you: Reader, site: Site): Walkthrough {
           .getByRole('button', { name: 'Acknowledge', exact: true })
           .click()
         await you.see('Taken by', message(page, 'Smoke from'))
+        await you.see('Ended', message(page, 'Smoke from'))
         await picture('member-raise')
       },
     ],

@@ -119,7 +119,12 @@ export function shiftLeader(you: Reader, site: Site): Walkthrough {
       async () => {
         await you.select('Mark as cleared', warm)
         await expect(warm).toBeHidden()
-        await expect(you.control('History')).toBeVisible()
+        await you.select('History')
+        await you.see('Cleared by', page.getByRole('listitem').filter({ hasText: 'too warm' }))
+        await page
+          .getByRole('navigation', { name: 'Alarm states' })
+          .getByRole('button', { name: 'Active' })
+          .click()
       },
       async () => {
         await you.select('Acknowledge', pump)
@@ -170,6 +175,7 @@ export function shiftLeader(you: Reader, site: Site): Walkthrough {
         await answerAsOwner('I am safe')
         await you.see('Safe', recipients)
         await expect(people('Safe')).toContainText('Wanda')
+        await you.see('Need help', recipients)
       },
       async () => {
         await markAsSafe(emil)
