@@ -36,7 +36,9 @@ function putInAddress(query: string): void {
 function moveThroughResults(event: KeyboardEvent<HTMLElement>): void {
   const step = { ArrowDown: 1, ArrowUp: -1 }[event.key]
   if (step === undefined || event.defaultPrevented || isInputMethodKey(event.nativeEvent)) return
-  const stops = [...event.currentTarget.querySelectorAll<HTMLElement>('[role=combobox], li > button:not(search *)')]
+  const stops = [
+    ...event.currentTarget.querySelectorAll<HTMLElement>('[role=combobox], li > button:not(search *)'),
+  ]
   const next = stops[stops.indexOf(event.target as HTMLElement) + step]
   if (next === undefined) return
   event.preventDefault()

@@ -174,10 +174,10 @@ export const corrections: Correction[] = [
 
   // Announced by 0.5.0.
   corrected({ page: 'using/maintenance.md', says: 'enter a program or device, an alarm key or both' }, [
-    ...entry("Alarm keys from equipment are readable", ['0.4.0'], 'chat', {
+    ...entry('Alarm keys from equipment are readable', ['0.4.0'], 'chat', {
       'device input': { '3.output.0.data.alarmKey': syslogKey },
     }),
-    ...entry("Alarm keys from equipment are readable", ['0.4.0'], 'alarms', {
+    ...entry('Alarm keys from equipment are readable', ['0.4.0'], 'alarms', {
       equipment: {
         '5.output.0.data.alarmKey': upsKey,
         '5.output.1.data.alarmKey': upsKey,
