@@ -102,7 +102,8 @@ test('an alarm can be raised offline, and a bar shows it until it is sent or its
       ])
         await expect(each).toBeInViewport({ ratio: 0.99 })
     }
-    await resize(page, { width: 320, height: 240 })
+    // Low enough that the stack overflows with any installed font.
+    await resize(page, { width: 320, height: 150 })
     const more = page.locator('[popover] > p').getByRole('button', { name: 'Show more' })
     await expect(more).toBeVisible()
     await more.click()
