@@ -75,8 +75,10 @@ async function replaceEmptyNode(folder: string, options: RestoreOptions): Promis
     await rm(staging, { recursive: true })
     throw new RestoreRefusedError(`The node in ${folder} was set up in the meantime. Nothing was restored.`)
   }
+  // A running node releases its lock to restart as soon as it sees the restored data.
+  const isRunning = isLocked(folder)
   await publish(staging, folder)
-  return { ...prepared, isRunning: isLocked(folder) }
+  return { ...prepared, isRunning }
 }
 
 async function stage(staging: string, options: RestoreOptions): Promise<PreparedNode> {
