@@ -165,8 +165,9 @@ test('a person who was away finds the unread line, reads upwards page by page, a
   }).toPass()
   await expect(ben.page.getByText('This is the start of the conversation.')).toBeVisible()
   const firstSeq = await first.getAttribute('data-seq')
-  await first.hover()
-  await first.getByRole('button', { name: 'Reply', exact: true }).click()
+  // By keyboard, because the list can still move the row away from a pointer.
+  await first.focus()
+  await first.getByRole('button', { name: 'Reply', exact: true }).press('Enter')
   // The button stands below what is read, never on it.
   const newest = ben.page.getByRole('button', { name: 'Jump to latest' })
   await resize(ben.page, { width: 400, height: 800 })
