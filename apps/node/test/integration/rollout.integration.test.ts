@@ -66,7 +66,7 @@ async function check(node: TestNode, version: string) {
 /** Uploads to one node, and asks for the update of all. */
 async function begin(node: TestNode, version: string): Promise<void> {
   const { id, stops } = await check(node, version)
-  expect(stops).toEqual([])
+  expect(stops.map(({ found }) => found)).toEqual([])
   await cluster.api(node).updates.install.mutate({ id })
 }
 

@@ -31,3 +31,9 @@ test('while nobody can write into the log, a member whose etcd answers is there'
     healthy: 1,
   })
 })
+
+test('regression: a node that still reports counts itself, although its etcd missed a status call', () => {
+  const stalled = attendance({ runs: () => false })
+  expect(stalled.voters).toEqual({ voters: 3, healthy: 3 })
+  expect(stalled.isSpare).toBe(true)
+})

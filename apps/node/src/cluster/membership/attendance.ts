@@ -39,7 +39,8 @@ export class Attendance {
   /** Whether a member's vote can be counted on. */
   isThere(nodeId: string): boolean {
     const { nodeId: own, runs, tells, silentMs } = this.#o
-    if (nodeId === own) return runs()
+    // One slow status call must not count against this node sooner than silence counts against the others.
+    if (nodeId === own) return tells(own) || runs()
     return tells(own) ? tells(nodeId) : silentMs(nodeId) < goneMs
   }
 
