@@ -5,7 +5,13 @@ const keys = new Map<string, unknown>()
 vi.resetModules()
 vi.doMock('./databases.ts', () => ({
   transact: async (_name: string, _mode: string, use: (rows: object) => unknown) =>
-    use({ get: (id: string) => keys.get(id), add: (value: unknown, id: string) => keys.set(id, value) }),
+    use({
+      get: (id: string) => keys.get(id),
+      add: (value: unknown, id: string) => {
+        if (keys.has(id)) throw new DOMException('The key exists.', 'ConstraintError')
+        keys.set(id, value)
+      },
+    }),
 }))
 const { tabItems } = await import('./items.ts')
 const { closeTabStore, openTabStore } = await import('./tab-store.ts')
