@@ -1,9 +1,11 @@
+import { randomBytes } from 'node:crypto'
 import { mkdir, readFile, truncate, writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { crc32, deflateSync } from 'node:zlib'
 import type { Locator, Page } from '@playwright/test'
 import { asOwner } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
+import { storedChunks } from './message-store.ts'
 import { addChannel, addTalker, chooseAction, message, openChannel, write } from './talk.ts'
 import { countTones, playedTones } from './tones.ts'
 import { doubleTap, drag } from './touch.ts'
@@ -28,20 +30,6 @@ const widthOf = (part: Locator) =>
     await image.decode()
     return image.naturalWidth
   })
-
-/** The number of uploads whose content the browser has stored. */
-const keptUploads = (page: Page) =>
-  page.evaluate(
-    () =>
-      new Promise<number>((resolve, reject) => {
-        const opening = indexedDB.open('holdfast-uploads')
-        opening.onerror = () => reject(opening.error)
-        opening.onsuccess = () => {
-          const count = opening.result.transaction('uploads').objectStore('uploads').count()
-          count.onsuccess = () => resolve(count.result)
-        }
-      }),
-  )
 
 /** What the browser saves when a link is followed. */
 async function downloaded(link: Locator): Promise<Buffer> {
@@ -230,15 +218,19 @@ test('what was attached and what waits for its files survive a reload', { tag: '
   await attach(ana.page, [longLog])
   await ana.page.getByRole('textbox', { name: `Message ${channel.name}` }).fill('Sent before the reload')
   await send(ana.page)
-  await attach(ana.page, [{ ...longLog, name: 'attached.dat' }])
+  const twoChunks = randomBytes(5_000_000)
+  await attach(ana.page, [{ ...log, name: 'attached.dat', buffer: twoChunks }])
   await expect(ana.page.getByRole('listitem').filter({ hasText: 'attached.dat' })).toBeVisible()
-  await expect.poll(() => keptUploads(ana.page)).toBe(2)
+  await expect.poll(() => storedChunks(ana.page)).toBe(3)
   await ana.page.unroute('**/files/uploads/*')
   await ana.page.reload()
   await expect(message(ana.page, 'Sent before the reload')).toContainText('pump.dat')
   await expect(attached(ana.page)).toContainText('attached.dat')
   await send(ana.page)
-  await expect(message(ana.page, 'attached.dat')).toBeVisible()
+  const received = await downloaded(
+    message(ana.page, 'attached.dat').getByRole('link', { name: /attached\.dat/ }),
+  )
+  expect(received.equals(twoChunks)).toBe(true)
 })
 
 test('why a file is not taken stands beside it, and it can be tried again', { tag: '@cold' }, async ({

@@ -17,3 +17,17 @@ export async function readStore() {
 
 /** Everything in the message store, as text. */
 export const stored = (page: Page) => page.evaluate(readStore)
+
+/** The number of stored chunks of unsent attachments. */
+export const storedChunks = (page: Page) =>
+  page.evaluate(
+    () =>
+      new Promise<number>((resolve, reject) => {
+        const opening = indexedDB.open('holdfast-uploads')
+        opening.onerror = () => reject(opening.error)
+        opening.onsuccess = () => {
+          const count = opening.result.transaction('uploads').objectStore('uploads').count()
+          count.onsuccess = () => resolve(count.result)
+        }
+      }),
+  )

@@ -7,7 +7,7 @@ import { join, relative } from 'node:path'
 import { type Page, request } from '@playwright/test'
 import { addPerson, asOwner, mutate } from './calls.ts'
 import { expect, test } from './fixtures.ts'
-import { stored } from './message-store.ts'
+import { stored, storedChunks } from './message-store.ts'
 import { startNode, type TestNode } from './node.ts'
 import { addChannel, chooseAccountItem, message, openChannel, sampleImage, write } from './talk.ts'
 
@@ -149,7 +149,14 @@ test('a sign-out leaves no content in the browser profile, and no session at any
       if (browserStorage)
         await expect.poll(() => stored(otherTab)).toMatch(new RegExp(`${markers.message}.*${markers.unsent}`))
 
+      // Chromium keeps the file of a stored Blob while an open tab has a handle to it.
       const openTab = await newTab()
+      await openTab.route('**/files/uploads', () => {})
+      await openTab.getByRole('button', { name: other.name }).click()
+      await expect(openTab.getByRole('textbox', { name: `Message ${other.name}` })).toBeVisible()
+      await attach(openTab, `${markers.uploadName}.png`, markers.uploadBytes)
+      if (browserStorage) await expect.poll(() => storedChunks(openTab)).toBe(2)
+      await openChannel(openTab, node, ward)
       await sendInVain(openTab)
       await box(page).fill(markers.draft)
       await closedTab.close()

@@ -1,29 +1,14 @@
 /**
  * Content that survives a reload and ends with its tab, whatever the policy on browser storage.
  *
- * Browsers write sessionStorage to disk, and no page can reach that of a closed tab. The store is therefore one AES-GCM
- * ciphertext, whose key is in a database that a sign-out deletes.
+ * Browsers write sessionStorage to disk, and no page can reach that of a closed tab. The store is therefore encrypted.
  */
-import { transact } from './databases.ts'
+import { decrypt, encrypt, loadKey } from './encryption.ts'
 import { type Items, tabItems } from './items.ts'
 
 const sealedKey = 'holdfast-tab-store'
-const ivBytes = 12
 /** Version 0.4.0 kept these items as plain text. */
 const plainKeys = ['holdfast-unsent', 'holdfast-unsent-answers']
-
-async function loadKey(): Promise<CryptoKey> {
-  const read = () => transact<CryptoKey | undefined>('tabKey', 'readonly', (rows) => rows.get('key'))
-  const known = await read()
-  if (known !== undefined) return known
-  const made = await crypto.subtle.generateKey({ name: 'AES-GCM', length: 256 }, false, [
-    'encrypt',
-    'decrypt',
-  ])
-  // This fails if another tab was first.
-  await transact('tabKey', 'readwrite', (rows) => rows.add(made, 'key')).catch(() => {})
-  return (await read()) ?? made
-}
 
 function toText(bytes: Uint8Array): string {
   let text = ''
@@ -62,11 +47,6 @@ class TabStore implements Items {
     return true
   }
 
-  /** The person's ID is authenticated, so the next user of the tab cannot decrypt the store. */
-  #algorithm(iv: Uint8Array<ArrayBuffer>): AesGcmParams {
-    return { name: 'AES-GCM', iv, additionalData: new TextEncoder().encode(this.person) }
-  }
-
   async #load(): Promise<void> {
     for (const key of plainKeys) {
       const value = tabItems.read(key)
@@ -82,8 +62,7 @@ class TabStore implements Items {
     if (key === null) return
     try {
       const bytes = Uint8Array.from(atob(sealed), (character) => character.charCodeAt(0))
-      const algorithm = this.#algorithm(bytes.slice(0, ivBytes))
-      const plain = await crypto.subtle.decrypt(algorithm, key, bytes.slice(ivBytes))
+      const plain = await decrypt(key, this.person, bytes)
       this.#items = new Map([...JSON.parse(new TextDecoder().decode(plain)), ...this.#items])
     } catch {
       // The store is another user's, or a sign-out has deleted its key.
@@ -98,13 +77,10 @@ class TabStore implements Items {
     this.#key ??= loadKey()
     const key = await this.#key
     if (!isWanted()) return
-    const iv = crypto.getRandomValues(new Uint8Array(ivBytes))
     const plain = new TextEncoder().encode(JSON.stringify([...this.#items]))
-    const sealed = new Uint8Array(await crypto.subtle.encrypt(this.#algorithm(iv), key, plain))
+    const sealed = await encrypt(key, this.person, plain)
     if (!isWanted()) return
-    // The IV's length is a multiple of 3, so the 2 texts join to valid Base64.
-    if (tabItems.write(sealedKey, toText(iv) + toText(sealed)))
-      for (const each of plainKeys) tabItems.write(each, null)
+    if (tabItems.write(sealedKey, toText(sealed))) for (const each of plainKeys) tabItems.write(each, null)
   }
 }
 

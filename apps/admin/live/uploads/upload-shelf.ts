@@ -1,8 +1,11 @@
 /**
  * Keeps a tab's unsent attachments across a reload. Their names and progress are in the tab store. Their contents are in a
  * database if policy allows storage, and otherwise only in memory. Contents of closed tabs are removed by the next tab that loads.
+ *
+ * Contents are stored as encrypted chunks, not as a Blob: Chromium keeps the file of a deleted Blob while any tab has a handle to it.
  */
 import { transact } from '../../lib/storage/databases.ts'
+import { decrypt, encrypt, loadKey } from '../../lib/storage/encryption.ts'
 import { type Items, readJson, tabItems } from '../../lib/storage/items.ts'
 import { openTabStore } from '../../lib/storage/tab-store.ts'
 import { mayStore } from '../offline/stored-session.ts'
@@ -17,10 +20,16 @@ const storageKey = 'holdfast-uploads'
 const lockPrefix = 'holdfast-uploads '
 /** The browser copies what it keeps. Larger files have to be chosen again after a reload. */
 const keptBytes = 1024 ** 3
+const chunkBytes = 4 * 1024 ** 2
 
-/** Keys begin with the tab and the upload, and end with what stands there. */
+/** Version 0.4.0 stored a description as `facts`, and a Blob as `content`. */
+type RowKey = [tab: string, upload: number, part: 'facts' | 'content' | number]
+
+const read = <Row>(key: RowKey) => transact<Row | undefined>('uploads', 'readonly', (rows) => rows.get(key))
+
 const below = (...begin: (string | number)[]) => IDBKeyRange.bound(begin, [...begin, []])
 
+type ContentDetails = Pick<FileUpload, 'key' | 'size' | 'type'>
 type Descriptions = Record<number, KeptUpload | undefined>
 
 export class UploadShelf {
@@ -49,20 +58,20 @@ export class UploadShelf {
 
   async load(): Promise<KeptUpload[]> {
     const described = readJson<Descriptions>(await this.#tabStore, storageKey) ?? {}
-    const rows = await this.#removeClosed()
-      .then(() =>
-        transact<(KeptUpload | Blob)[]>('uploads', 'readonly', (all) => all.getAll(below(this.#tab))),
-      )
+    const previous = await this.#removeClosed()
+      .then(() => this.#previousDescriptions())
       .catch(() => [])
-    // Version 0.4.0 kept the descriptions in the database.
-    const previous = rows.flatMap((row) => (row instanceof Blob || row.key in described ? [] : [row]))
-    return [...previous, ...Object.values(described).filter((each) => each !== undefined)]
+    return [
+      ...previous.filter(({ key }) => !(key in described)),
+      ...Object.values(described).filter((each) => each !== undefined),
+    ]
   }
 
-  async content(key: number): Promise<Blob | null> {
-    const known = this.#contents.get(key)
-    if (known !== undefined) return known
-    return (await transact('uploads', 'readonly', (rows) => rows.get([this.#tab, key, 'content']))) ?? null
+  /** @returns null if the browser does not have all of it */
+  async content(upload: ContentDetails): Promise<Blob | null> {
+    const { key } = upload
+    const known = this.#contents.get(key) ?? (await read<Blob>([this.#tab, key, 'content']))
+    return known ?? (await this.#readChunks(upload))
   }
 
   keep(upload: KeptUpload, content?: Blob): void {
@@ -70,10 +79,7 @@ export class UploadShelf {
     void this.#describe({ [key]: upload })
     if (content === undefined) return
     this.#contents.set(key, content)
-    // A sign-out in another tab may have come while the database was opening.
-    const put = (rows: IDBObjectStore): IDBRequest =>
-      mayStore(this.#person) ? rows.put(content, [this.#tab, key, 'content']) : rows.count()
-    if (size <= keptBytes) transact('uploads', 'readwrite', put).catch(() => {})
+    if (size <= keptBytes) this.#writeChunks(key, content).catch(() => {})
   }
 
   drop(key: number): void {
@@ -87,10 +93,41 @@ export class UploadShelf {
     store.write(storageKey, JSON.stringify({ ...readJson<Descriptions>(store, storageKey), ...change }))
   }
 
+  async #writeChunks(key: number, content: Blob): Promise<void> {
+    // The attachment may be removed, or another tab may sign out, during any step.
+    const isWanted = () => this.#contents.has(key) && mayStore(this.#person)
+    const secret = await loadKey()
+    for (let offset = 0; offset < content.size && isWanted(); offset += chunkBytes) {
+      const plain = await content.slice(offset, offset + chunkBytes).arrayBuffer()
+      const chunk = await encrypt(secret, this.#person, plain)
+      const put = (rows: IDBObjectStore): IDBRequest =>
+        isWanted() ? rows.put(chunk, [this.#tab, key, offset]) : rows.count()
+      await transact('uploads', 'readwrite', put)
+    }
+  }
+
+  async #readChunks({ key, size, type }: ContentDetails): Promise<Blob | null> {
+    const secret = await loadKey()
+    const parts: Blob[] = []
+    for (let offset = 0; offset < size; offset += chunkBytes) {
+      const chunk = await read<Uint8Array<ArrayBuffer>>([this.#tab, key, offset])
+      const plain = chunk && (await decrypt(secret, this.#person, chunk).catch(() => undefined))
+      if (plain === undefined) return null
+      parts.push(new Blob([plain]))
+    }
+    return new Blob(parts, { type })
+  }
+
+  async #previousDescriptions(): Promise<KeptUpload[]> {
+    const keys = await transact('uploads', 'readonly', (rows) => rows.getAllKeys(below(this.#tab)))
+    const descriptions = (keys as RowKey[]).filter(([, , part]) => part === 'facts')
+    return (await Promise.all(descriptions.map(read<KeptUpload>))).filter((each) => each !== undefined)
+  }
+
   async #removeClosed(): Promise<void> {
     const { held = [] } = await navigator.locks.query()
     const open = new Set([lockPrefix + this.#tab, ...held.map(({ name }) => name)])
-    const keys = (await transact('uploads', 'readonly', (rows) => rows.getAllKeys())) as [string, number][]
+    const keys = (await transact('uploads', 'readonly', (rows) => rows.getAllKeys())) as RowKey[]
     const closed = new Set(keys.map(([tab]) => tab).filter((tab) => !open.has(lockPrefix + tab)))
     for (const tab of closed) await transact('uploads', 'readwrite', (rows) => rows.delete(below(tab)))
   }

@@ -13,7 +13,7 @@ function memoryShelf() {
     open() {},
     close() {},
     load: async () => [...facts.values()],
-    content: async (key: number) => contents.get(key) ?? null,
+    content: async ({ key }: { key: number }) => contents.get(key) ?? null,
     keep: (upload: KeptUpload, content?: Blob) => {
       facts.set(upload.key, upload)
       if (content !== undefined) contents.set(upload.key, content)

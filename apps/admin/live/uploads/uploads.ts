@@ -249,7 +249,7 @@ export class Uploads {
       },
     }
     try {
-      const content = await this.#shelf.content(key)
+      const content = await this.#shelf.content({ key, size, type })
       if (content === null) throw new Error(t`The browser no longer has this file. Attach it again.`)
       change({ id: await this.#send(content, options), sent: size, rate: null })
     } catch (error) {
