@@ -5,7 +5,7 @@ import { crc32, deflateSync } from 'node:zlib'
 import type { Locator, Page } from '@playwright/test'
 import { asOwner } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
-import { storedChunks } from './message-store.ts'
+import { storedChunks, storePreviousAttachment } from './message-store.ts'
 import { addChannel, addTalker, chooseAction, message, openChannel, write } from './talk.ts'
 import { countTones, playedTones } from './tones.ts'
 import { doubleTap, drag } from './touch.ts'
@@ -231,6 +231,15 @@ test('what was attached and what waits for its files survive a reload', { tag: '
     message(ana.page, 'attached.dat').getByRole('link', { name: /attached\.dat/ }),
   )
   expect(received.equals(twoChunks)).toBe(true)
+
+  await test.step('an attachment that version 0.4.0 stored is sent whole', async () => {
+    await storePreviousAttachment(ana.page, { place: channel.id, name: 'before.dat', text: 'From 0.4.0' })
+    await ana.page.reload()
+    await expect(attached(ana.page)).toContainText('before.dat')
+    await send(ana.page)
+    const link = message(ana.page, 'before.dat').getByRole('link', { name: /before\.dat/ })
+    expect(String(await downloaded(link))).toBe('From 0.4.0')
+  })
 })
 
 test('why a file is not taken stands beside it, and it can be tried again', { tag: '@cold' }, async ({

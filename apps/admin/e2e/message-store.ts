@@ -31,3 +31,19 @@ export const storedChunks = (page: Page) =>
         }
       }),
   )
+
+/** Writes the 2 rows that version 0.4.0 stored for an attachment whose upload had not started. */
+export const storePreviousAttachment = (page: Page, file: { place: string; name: string; text: string }) =>
+  page.evaluate(async ({ place, name, text }) => {
+    const opening = indexedDB.open('holdfast-uploads')
+    await new Promise((resolve) => opening.addEventListener('success', resolve))
+    const transaction = opening.result.transaction('uploads', 'readwrite')
+    const rows = transaction.objectStore('uploads')
+    const tab = sessionStorage.getItem('holdfast-uploads') ?? ''
+    const content = new File([text], name, { type: 'application/octet-stream' })
+    const progress = { photoPlace: null, isPaused: false, begun: null, id: null }
+    rows.put({ key: 1, place, name, type: content.type, size: content.size, ...progress }, [tab, 1, 'facts'])
+    rows.put(content, [tab, 1, 'content'])
+    await new Promise((resolve) => transaction.addEventListener('complete', resolve))
+    opening.result.close()
+  }, file)
