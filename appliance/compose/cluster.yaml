@@ -3,7 +3,7 @@
 # For unattended set-up, `.env` has the absolute path HOLDFAST_SETUP_FILE and HOLDFAST_CLUSTER_NODES.
 x-setup: &setup "${HOLDFAST_SETUP_FILE:-/dev/null}:${HOLDFAST_SETUP_FILE:-/run/no-setup}:ro"
 x-node: &node
-  image: localhost/holdfast:${HOLDFAST_VERSION:-0.5.0}
+  image: localhost/holdfast:${HOLDFAST_VERSION:-0.6.0}
   pull_policy: never
   restart: always
   read_only: true

@@ -1,7 +1,7 @@
 # One node in a container. See docs/operating/containers.md to load the image and set up the node.
 services:
   holdfast:
-    image: localhost/holdfast:${HOLDFAST_VERSION:-0.5.0}
+    image: localhost/holdfast:${HOLDFAST_VERSION:-0.6.0}
     pull_policy: never
     restart: always
     read_only: true

@@ -2,7 +2,7 @@
 # machine's name or address. See docs/operating/containers.md to create the cluster.
 services:
   holdfast:
-    image: localhost/holdfast:${HOLDFAST_VERSION:-0.5.0}
+    image: localhost/holdfast:${HOLDFAST_VERSION:-0.6.0}
     pull_policy: never
     restart: always
     read_only: true

@@ -1,7 +1,7 @@
 # One node with a container for each service, and 2 gateways. Clients reach only the gateways, through HAProxy on the
 # host with haproxy.cfg from this folder. See docs/operating/container-services.md.
 x-process: &process
-  image: localhost/holdfast:${HOLDFAST_VERSION:-0.5.0}
+  image: localhost/holdfast:${HOLDFAST_VERSION:-0.6.0}
   pull_policy: never
   restart: always
   read_only: true

@@ -54,6 +54,7 @@ const layers = [
   ['edge'],
   ['log'],
   ['reader'],
+  ['upgrade'],
   ['state'],
   ['trust'],
   ['config'],

@@ -4,7 +4,7 @@ import type { Alerts } from './alerts.ts'
 import type { Logger } from './logger.ts'
 import { compareVersions, isVersion, majorVersion, minorVersion } from './versions.ts'
 
-const maxMinorGap = 2
+const maxMinorGap = 1
 
 export interface NodeVersion {
   /** Null: the core of an edge node or relay. */
