@@ -32,6 +32,7 @@ import {
 } from '../trust/files.ts'
 import { type Interconnect, loadOrRenewInterconnect } from '../trust/interconnect.ts'
 import { permits, permittedNames } from '../trust/name-constraints.ts'
+import { upgradeState } from '../upgrade/upgrade.ts'
 import { homePlace } from './home-place.ts'
 import { type Installation, installIncoming } from './install-incoming.ts'
 import { installRestored } from './install-restored.ts'
@@ -131,6 +132,7 @@ async function openLocked(path: string, lock: FolderLock, options: DataFolderOpt
   let held: HeldFacility
   try {
     migrate(cluster, clusterMigrations, () => clock.now())
+    upgradeState(cluster)
     held = heldFacility(cluster)
   } finally {
     cluster.close()

@@ -33,6 +33,7 @@ import { systemActor } from '../../state/commands.ts'
 import { messageKey } from '../../state/keys.ts'
 import { StateMachine } from '../../state/machine.ts'
 import { fingerprint } from '../../trust/certificates.ts'
+import { upgradeState } from '../../upgrade/upgrade.ts'
 import { workOffline } from '../offline.ts'
 
 const stepTexts: Record<RestoreStep, string> = {
@@ -122,6 +123,7 @@ function checkCopy(path: string, { manifest, name }: { manifest: Manifest; name:
     migrateCopy(db, name)
     const faults = db.pragma('integrity_check(3)', { simple: true })
     if (faults !== 'ok') throw unsound(`its database is damaged (${String(faults).slice(0, 200)})`)
+    upgradeState(db)
     const machine = new StateMachine(db)
     machine.load()
     const applied = db

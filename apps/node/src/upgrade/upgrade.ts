@@ -1,0 +1,21 @@
+/** Converts the rows that earlier releases stored in cluster.db. DESIGN.md has the rules for a step. */
+import type Database from 'better-sqlite3'
+import { readSetting } from '../state/settings/settings.ts'
+
+export interface UpgradeStep {
+  run: (db: Database.Database) => void
+  /** `core`: the step needs the whole state. `all`: it also runs on an edge node's partial replica. */
+  on: 'core' | 'all'
+}
+
+/** In the order in which they run. */
+const steps: readonly UpgradeStep[] = []
+
+/** Call it after `migrate`, and before anything reads the state. If a step throws, nothing is changed. */
+export function upgradeState(db: Database.Database, list: readonly UpgradeStep[] = steps): void {
+  // An edge node stores this setting with the first rows that it receives.
+  const isPartial = typeof readSetting(db, 'followed') === 'string'
+  db.transaction(() => {
+    for (const { run, on } of list) if (on === 'all' || !isPartial) run(db)
+  }).immediate()
+}
