@@ -117,8 +117,8 @@ async function types(root) {
 }
 
 async function describeApi(root, version) {
-  const { openApi, procedureKinds } = await import(join(root, 'packages/api/src/router/openapi.ts'))
-  return JSON.stringify(openApi(version, resultSchemas(root, [...procedureKinds.keys()])))
+  const { openApi, describedProcedures } = await import(join(root, 'packages/api/src/router/openapi.ts'))
+  return JSON.stringify(openApi(version, resultSchemas(root, describedProcedures)))
 }
 
 const manifest = ({ version, license }) =>
@@ -167,7 +167,7 @@ const page = (version, released) => `<!doctype html>
 Download it, then run <code>npm install ./${name}.tgz</code></li>
 <li><a href="${name}.js">${name}.js</a>: the browser client as a single file, for pages without a bundler</li>
 <li><a href="holdfast.py">holdfast.py</a>: the Python client, a single file without dependencies</li>
-<li><a href="openapi.json">openapi.json</a>: every procedure of the API (OpenAPI 3.1), to generate a client in any language</li>
+<li><a href="openapi.json">openapi.json</a>: the procedures of the public API (OpenAPI 3.1), to generate a client in any language</li>
 <li><a href="/ca.pem">ca.pem</a>: the CA certificate that clients must trust</li>
 </ul>
 <h2>Fixed versions</h2>

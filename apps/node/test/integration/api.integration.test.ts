@@ -1,5 +1,5 @@
 /** The API for programs in any language, by a client that is made from its own description. */
-import { procedureKinds } from '@holdfast/api/router/openapi'
+import { describedProcedures, procedureKinds } from '@holdfast/api/router/openapi'
 import { Ajv2020 } from 'ajv/dist/2020.js'
 import { expect, test } from 'vitest'
 import { sharedFacility, uniqueName } from '../shared-facility.ts'
@@ -89,7 +89,15 @@ test('each schema of the description is one, and takes what the node takes', asy
   const valid = ajv.compile(operations.get('messages.post')?.schema ?? {})
   expect(valid({ channel: 'alarms', text: 'hot', priority: 'urgent' })).toBe(true)
   expect(valid({ channel: 'alarms', text: 'hot', priority: 'hot' })).toBe(false)
-  expect(operations.size).toBeGreaterThan(80)
+  expect([...operations.keys()]).toEqual(describedProcedures)
+})
+
+test('an internal procedure is not described, and can still be called', async () => {
+  const { node } = shared
+  expect((await generate(node.owner.token)).has('notices.list')).toBe(false)
+  const headers = { authorization: `Bearer ${node.owner.token}` }
+  const answer = await node.http().call('/api/v1/notices.list', { method: 'POST', headers, body: '' })
+  expect(answer.status).toBe(200)
 })
 
 test('the node answers what the description says', async () => {
@@ -104,7 +112,7 @@ test('the node answers what the description says', async () => {
     'channels.get': { id: channel },
     'people.get': { id: node.owner.id },
   }
-  const queries = [...procedureKinds].filter(([, kind]) => kind === 'query').map(([name]) => name)
+  const queries = describedProcedures.filter((name) => procedureKinds.get(name) === 'query')
   const wrong: string[] = []
   let answers = 0
   for (const name of new Set([...Object.keys(inputs), ...queries])) {
@@ -115,5 +123,5 @@ test('the node answers what the description says', async () => {
     for (const fault of faultsOf(answer)) wrong.push(`${name}: ${JSON.stringify(fault)}`)
   }
   expect(wrong).toEqual([])
-  expect(answers).toBeGreaterThan(35)
+  expect(answers).toBeGreaterThan(20)
 })

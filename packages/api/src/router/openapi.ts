@@ -1,7 +1,8 @@
-/** The procedures as an OpenAPI 3.1 document, made from the routers, the schemas of their inputs and the types of their results. */
+/** The public procedures as an OpenAPI 3.1 document, made from the routers, the schemas of their inputs and the types of their results. */
 import * as z from 'zod'
 import { errorStatus } from '../contract/errors.ts'
 import { type Action, allowed, policy } from '../contract/policy.ts'
+import { publicProcedures } from '../contract/public-api.ts'
 import { appRouter } from './router.ts'
 
 interface Procedure {
@@ -16,6 +17,11 @@ export const procedureKinds: ReadonlyMap<string, 'query' | 'mutation'> = new Map
   ),
 )
 
+/** The public ones among them. */
+export const describedProcedures: readonly string[] = [...procedureKinds.keys()].filter((path) =>
+  publicProcedures.has(path),
+)
+
 const json = (schema: object) => ({ content: { 'application/json': { schema } } })
 
 /** JSON Schemas, as `scripts/lib/result-schemas.mjs` reads them from the types. */
@@ -27,12 +33,13 @@ export interface ResultSchemas {
 }
 
 const description = `Each procedure takes JSON input and returns \`{"result": …}\` or an error. Times are milliseconds since the Unix epoch. Later
-versions may return additional fields and values; ignore those that you do not recognise.`
+versions may return additional fields and values; ignore those that you do not recognise. Procedures that are not listed here are internal and
+may change in any release.`
 
 /** @param version of the node */
 export function openApi(version: string, { results, schemas }: ResultSchemas): object {
   const paths = procedures.flatMap(([path, { _def }]) => {
-    if (!procedureKinds.has(path)) return []
+    if (!describedProcedures.includes(path)) return []
     const [input] = _def.inputs
     const { who } = policy[path as Action]
     const operation = {

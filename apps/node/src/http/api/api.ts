@@ -1,6 +1,6 @@
 /**
  * The API for programs in any language: `POST /api/v1/AREA.PROCEDURE` with the input as JSON answers the result as JSON. It is the
- * same that the browser and the command call, with the same checks; `/api/v1/openapi.json` describes it.
+ * same that the browser and the command call, with the same checks; `/api/v1/openapi.json` describes its public procedures.
  */
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
