@@ -4,6 +4,7 @@ import type { Config } from '../config/config.ts'
 import type { Authority } from '../data/authority.ts'
 import type { DataFolder } from '../data/data-folder.ts'
 import { copyHold, type Holds } from '../data/holds.ts'
+import { logInstallation } from '../data/install-incoming.ts'
 import type { KnownPeer, Membership } from '../data/membership.ts'
 import type { NodeValues } from '../data/node-values.ts'
 import { commonVersion } from '../data/state-view.ts'
@@ -34,6 +35,7 @@ import { MemberVersions } from './membership/member-versions.ts'
 import { OwnAddress } from './membership/own-address.ts'
 import { OwnRow } from './membership/own-row.ts'
 import { Roster, removedText } from './membership/roster.ts'
+import { UnappliedEntries } from './membership/unapplied-entries.ts'
 import { quorumJob } from './quorum-job.ts'
 import { noteDivergence } from './raft-safety/divergence-note.ts'
 import { DivergenceWatch } from './raft-safety/divergence-watch.ts'
@@ -92,6 +94,7 @@ export class ClusterNode {
   private readonly keys: MemberKeys
   private readonly roster: Roster
   readonly versions: MemberVersions
+  private readonly unapplied: UnappliedEntries
   readonly generations: LaterGeneration
   /** To be told the branch that a client names: it may prove a recovery without this node. */
   shownBranch: (branch: string) => void = () => {}
@@ -144,7 +147,8 @@ export class ClusterNode {
       clock,
       time,
       logger,
-      held: () => options.holds.reason,
+      held: () => options.holds.reason ?? this.unapplied.waitsBecause,
+      beforeApplying: () => this.unapplied.settle(),
       lost: () => this.ownAddress.lost,
       onFailure,
       onRestoreNeeded: (reason) => this.restore(reason),
@@ -167,6 +171,7 @@ export class ClusterNode {
       membership: folder.membership,
     })
     this.versions = new MemberVersions(options, this)
+    this.unapplied = new UnappliedEntries(options, this)
     this.generations = new LaterGeneration({
       generation: membership.generation,
       nameOf: (id) => this.roster.member(id)?.name ?? null,
@@ -301,7 +306,7 @@ export class ClusterNode {
       version: this.o.version,
       httpsPort,
     })
-    this.reportInstallation()
+    logInstallation(this.o.folder.installation, logger)
     this.server = new PeerServer({
       host: config.host,
       port: config.peerPort,
@@ -338,6 +343,7 @@ export class ClusterNode {
 
   async stop(): Promise<void> {
     this.check.stop()
+    this.unapplied.stop()
     this.places.keep()
     this.probe.stop()
     this.restorer.stop()
@@ -459,15 +465,6 @@ export class ClusterNode {
     await row.update()
   }
 
-  /** Reports the result of a state that was received from another node. */
-  private reportInstallation(): void {
-    const { folder, logger } = this.o
-    const { problem, auditReplaced } = folder.installation
-    if (problem !== null) logger.error(problem)
-    if (auditReplaced !== null)
-      logger.warn({ folder: auditReplaced }, 'moved aside audit files that do not match the new state')
-  }
-
   private restore(reason: string): void {
     this.hooks.unfit(this.unfitBecause)
     void this.restorer.start(reason)
@@ -479,7 +476,7 @@ export class ClusterNode {
       client,
       dataFolder: this.o.folder.path,
       generation: this.generation,
-      minimumRevision: 0,
+      minimumRevision: this.unapplied.wantedRevision,
       signal,
       logger: this.o.logger,
     })

@@ -15,6 +15,7 @@ import { openDatabase } from '@holdfast/db'
 import { type FileSteps, fileSteps } from '../peer/file-steps.ts'
 import { outgoingFolder } from '../peer/snapshot-maker.ts'
 import { incomingPaths, type ReadySnapshot, readySchema } from '../peer/snapshot-receiver.ts'
+import type { Logger } from '../platform/logger.ts'
 import { AuditDamageError } from './audit-files/errors.ts'
 import { SegmentTail } from './audit-files/segment-tail.ts'
 import { keepLeftMessages } from './left-messages.ts'
@@ -71,6 +72,12 @@ export async function installIncoming(
   const auditReplaced = await alignAudit(dataFolder, ready, steps)
   await discard(dataFolder, steps)
   return { installed: true, snapshot: ready, auditReplaced, problem: null }
+}
+
+export function logInstallation({ problem, auditReplaced }: Installation, logger: Logger): void {
+  if (problem !== null) logger.error(problem)
+  if (auditReplaced !== null)
+    logger.warn({ folder: auditReplaced }, 'moved audit files that do not match the new state')
 }
 
 const nothing: Installation = { installed: false, snapshot: null, auditReplaced: null, problem: null }

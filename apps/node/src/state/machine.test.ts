@@ -91,3 +91,14 @@ test('a batch that the disk does not take is gone as a whole, and memory with it
   machine.db.pragma('max_page_count = 1073741823')
   expect(machine.apply([text(1, 'small')]).outcomes).toEqual([3])
 })
+
+test('the state chain marks the batches that a member’s release would apply under other rules', () => {
+  const chains = ['0.4.0', '0.5.0', '0.6.0'].map((version) => {
+    using machine = new TestMachine().setUp()
+    machine.db.prepare('UPDATE node SET version = ?').run(version)
+    machine.restart()
+    return machine.apply([[seen, [], []]]).chain.toString('hex')
+  })
+  expect(chains[0]).not.toBe(chains[1])
+  expect(chains[1]).toBe(chains[2])
+})

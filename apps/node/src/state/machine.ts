@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { features } from '@holdfast/api/contract/features'
 import type { NodeText } from '@holdfast/api/contract/node-text'
 import type { Row } from '@holdfast/db'
 import Database from 'better-sqlite3'
@@ -15,6 +16,7 @@ import { asCommand } from './command-shape.ts'
 import { type Actor, type Batch, commandTypes, systemActor } from './commands.ts'
 import { Directory } from './directory.ts'
 import type { Effect } from './effects.ts'
+import { coreSupports } from './feature-gates.ts'
 import { handlers } from './handlers.ts'
 import { decodeOperation } from './operations/codec.ts'
 import { admitProposer } from './proposers.ts'
@@ -43,6 +45,11 @@ const sealMessages = 1000
 /** Time after which a message not yet covered by the audit log is, with the next message. */
 const sealMs = 600_000
 const sealAction = 'log.sealed'
+/**
+ * Enters the state chain while a member is recorded with a release whose rules this version lacks. That release may store other rows
+ * for the same outcomes, and this makes the difference visible.
+ */
+const substitutedRules = `;rules of ${features.currentRules}`
 
 /** The replicated state machine: applies batches in log order, each in one transaction. It knows no clock and no network. */
 export class StateMachine {
@@ -195,13 +202,14 @@ export class StateMachine {
     // Whole milliseconds that never go back, whatever the origin's clock says; and in a cluster not far ahead of most nodes.
     const latest = batch.e === undefined ? Number.POSITIVE_INFINITY : latestTime(this.directory)
     applying.at = Math.max(Math.min(Math.trunc(batch.at) || 0, latest), this.lastAt)
+    const rules = coreSupports(this.directory, 'currentRules') ? '' : substitutedRules
     for (const command of batch.c) outcomes.push(this.applyOne(command))
     applying.storeHeads()
     noteChanges(applying)
     const chain = createHash('sha256')
       .update(this.chain)
       .update(text)
-      .update(digestOf(outcomes))
+      .update(digestOf(outcomes) + rules)
       .update(applying.auditHash)
       .digest()
     this.seal(chain)

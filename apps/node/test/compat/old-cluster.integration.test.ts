@@ -7,11 +7,12 @@ import { promisify } from 'node:util'
 import type { AlarmRecipient, AlarmView } from '@holdfast/api/contract/alarm-state'
 import semver from 'semver'
 import { afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { supports } from '../../src/state/feature-gates.ts'
 import { expectResult } from './checks/recorded.ts'
 import { hasClusterFixture, type RecordedQuery } from './fixture.ts'
 import { isolated } from './isolation.ts'
-import { releases } from './release-build.ts'
-import type { ClusterReport } from './update-cluster.ts'
+import { type Release, releases } from './release-build.ts'
+import type { ClusterReport, Scenario } from './update-cluster.ts'
 
 const guardMs = 600_000
 
@@ -32,47 +33,68 @@ function sortedById({ procedure }: RecordedQuery, result: unknown): unknown {
   return { ...list, alarms: list.alarms.toSorted((a, b) => a.id.localeCompare(b.id)) }
 }
 
-describe.each(releases.filter(({ version }) => hasClusterFixture(version)))(
-  'a cluster of $version',
-  (release) => {
-    let report: ClusterReport
-    let logs: string
-    beforeAll(async () => {
-      const folder = mkdtempSync(join(tmpdir(), 'holdfast-old-cluster-'))
-      const file = join(folder, 'report.json')
-      try {
-        const command = isolated(join(import.meta.dirname, 'update-cluster.ts'), release.version, file)
-        logs = (await promisify(execFile)(...command)).stderr
-        report = JSON.parse(readFileSync(file, 'utf8'))
-      } finally {
-        rmSync(folder, { recursive: true })
-      }
-      expect(report.manifest).toMatchObject(release)
-    }, guardMs)
-    afterEach(({ task }) => {
-      if (task.result?.state === 'fail') console.error(logs)
-    })
+const withCluster = releases.filter(({ version }) => hasClusterFixture(version))
+const hasCurrentRules = ({ version }: Release) => supports(version, 'currentRules')
+const cases: (Release & { scenario: Scenario })[] = [
+  ...withCluster.map((release) => ({ ...release, scenario: 'as-recorded' as const })),
+  { ...withCluster.findLast((release) => !hasCurrentRules(release))!, scenario: 'unapplied' },
+]
 
-    test('the members that were behind apply the log, and reach the state chain of the release', () => {
-      const [complete, frozen, absent] = report.manifest.members
-      expect(frozen.appliedIndex).toBeLessThan(complete.appliedIndex)
-      expect(absent.appliedIndex).toBeLessThan(frozen.appliedIndex)
-      const chain = report.members[0]?.replica.chain ?? expect.unreachable()
-      expect(report.members.map(({ hasOwnDatabase, replica }) => [hasOwnDatabase, replica.chain])).toEqual(
-        Array(3).fill([true, chain]),
+describe.each(cases)('a cluster of $version, $scenario', ({ scenario, ...release }) => {
+  let report: ClusterReport
+  let logs: string
+  beforeAll(async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'holdfast-old-cluster-'))
+    const file = join(folder, 'report.json')
+    try {
+      const command = isolated(
+        join(import.meta.dirname, 'update-cluster.ts'),
+        release.version,
+        scenario,
+        file,
       )
-      expect(report.view).toMatchObject({ writable: true, voters: 3 })
-      expect(report.view.members.filter(({ chainAgrees }) => chainAgrees === false)).toEqual([])
-      expect(report.auditVerdict).toMatchObject({ ok: true, faults: [] })
-    })
+      logs = (await promisify(execFile)(...command)).stderr
+      report = JSON.parse(readFileSync(file, 'utf8'))
+    } finally {
+      rmSync(folder, { recursive: true })
+    }
+    expect(report.manifest).toMatchObject(release)
+  }, guardMs)
+  afterEach(({ task }) => {
+    if (task.result?.state === 'fail') console.error(logs)
+  })
 
-    test('they store the same rows as the member at which the release applied the log', () => {
-      const [complete, ...behind] = report.members
-      for (const { name, replica } of behind)
-        for (const [table, rows] of Object.entries(complete?.replica.tables ?? expect.unreachable()))
-          expect.soft(replica.tables[table], `${table} at ${name}`).toEqual(rows)
-    })
+  test('members that are behind apply entries of today’s rules, and otherwise copy the furthest member', () => {
+    const [complete, frozen, absent] = report.manifest.members
+    expect(frozen.appliedIndex).toBeLessThan(complete.appliedIndex)
+    expect(absent.appliedIndex).toBeLessThan(frozen.appliedIndex)
+    const keptDatabases = report.members.map(({ hasOwnDatabase }) => hasOwnDatabase)
+    if (hasCurrentRules(release)) expect(keptDatabases).toEqual([true, true, true])
+    else {
+      expect(report.indexesWithoutThird).toEqual([frozen.appliedIndex, absent.appliedIndex])
+      expect(keptDatabases).toEqual([true, scenario === 'unapplied', false])
+    }
+  })
 
+  test('all members have the same state chain and rows', () => {
+    const [complete, ...behind] = report.members
+    for (const { name, replica } of behind) {
+      expect(replica.chain).toBe(complete?.replica.chain)
+      for (const [table, rows] of Object.entries(complete?.replica.tables ?? expect.unreachable()))
+        expect.soft(replica.tables[table], `${table} at ${name}`).toEqual(rows)
+    }
+    expect(report.view).toMatchObject({ writable: true, voters: 3 })
+    expect(report.view.members.filter(({ chainAgrees }) => chainAgrees === false)).toEqual([])
+    expect(report.auditVerdict).toMatchObject({ ok: true, faults: [] })
+  })
+
+  if (scenario === 'unapplied')
+    test('the messages that no member had applied are stored', () => {
+      expect(report.members[0]?.replica.tables.message).toContainEqual(
+        expect.stringContaining('Stored by 2 of 3 Raft logs'),
+      )
+    })
+  else
     test('the member that lacked the log returns the recorded content', () => {
       for (const [index, query] of report.manifest.queries.entries()) {
         const recorded = withoutLastSites(release.version, {
@@ -82,5 +104,4 @@ describe.each(releases.filter(({ version }) => hasClusterFixture(version)))(
         expectResult(release.version, recorded, sortedById(query, report.results[index]))
       }
     })
-  },
-)
+})

@@ -1,10 +1,11 @@
 /**
- * `update-cluster.ts VERSION REPORT_FILE` starts a release's stopped cluster with this version, and reports the state of each
+ * `update-cluster.ts VERSION SCENARIO REPORT_FILE` starts a release's stopped cluster with this version, and reports the state of each
  * member. old-cluster.integration.test.ts runs it in a network namespace, because the members' ports are part of their data.
  */
-import { statSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ClusterView } from '@holdfast/api/contract/cluster'
+import { supports } from '../../src/state/feature-gates.ts'
 import { eventually } from '../harness.ts'
 import { type ClusterManifest, type ClusterMember, unpackFixture } from './fixture.ts'
 import { FixtureClock } from './fixture-clock.ts'
@@ -12,9 +13,12 @@ import { FixtureNode } from './fixture-node.ts'
 import { updateTakesMs } from './opened-fixture.ts'
 import { appliedIndex, type Replica, readReplica } from './replica.ts'
 
+/** `unapplied`: no member has applied the second half of the log, as after a power cut. */
+export type Scenario = 'as-recorded' | 'unapplied'
+
 export interface MemberReport {
   name: string
-  /** False if a snapshot has replaced its cluster.db, which would hide a divergence. */
+  /** False if a snapshot has replaced its cluster.db. */
   hasOwnDatabase: boolean
   /** At the same index as the other members. */
   replica: Replica
@@ -23,6 +27,8 @@ export interface MemberReport {
 export interface ClusterReport {
   manifest: ClusterManifest
   members: MemberReport[]
+  /** How far the 2 members that were behind had come when the third started. */
+  indexesWithoutThird: number[]
   /** The results of the manifest's queries at the member that lacked the whole log. */
   results: unknown[]
   /** The chain and the state of each member, as that member sees them after a new message. */
@@ -30,13 +36,19 @@ export interface ClusterReport {
   auditVerdict: unknown
 }
 
-async function update(version: string): Promise<ClusterReport> {
+async function update(version: string, scenario: Scenario): Promise<ClusterReport> {
   using fixture = await unpackFixture<ClusterManifest>(`${version}-cluster`)
   await using running = new AsyncDisposableStack()
   const { manifest, folder, paths } = fixture
   const [complete, frozen, absent] = manifest.members
   const clock = new FixtureClock(manifest.stoppedAt + updateTakesMs)
   const folderOf = ({ name }: ClusterMember) => join(folder, name)
+  if (scenario === 'unapplied')
+    for (const name of ['cluster.db', 'cluster.db-wal', 'cluster.db-shm', 'search.db', 'audit']) {
+      rmSync(join(folderOf(complete), name), { recursive: true, force: true })
+      if (name.startsWith('cluster.db') && existsSync(join(folderOf(frozen), name)))
+        copyFileSync(join(folderOf(frozen), name), join(folderOf(complete), name))
+    }
   const inodeOf = (member: ClusterMember) => statSync(join(folderOf(member), 'cluster.db')).ino
   const inodes = manifest.members.map(inodeOf)
   const start = async (member: ClusterMember) => {
@@ -46,11 +58,17 @@ async function update(version: string): Promise<ClusterReport> {
     return node
   }
 
-  // The members that are behind form a quorum, so they must take the missing entries from the Raft log of `frozen`.
-  const [, node] = await Promise.all([start(frozen), start(absent)])
-  await eventually('the replay of the log', async () =>
-    [frozen, absent].every((member) => appliedIndex(folderOf(member)) >= complete.appliedIndex),
-  )
+  // The members that are behind form a quorum, and the Raft log of `frozen` has all entries.
+  const behind = await Promise.all([start(frozen), start(absent)])
+  const [, node] = behind
+  const indexes = () => [frozen, absent].map((member) => appliedIndex(folderOf(member)))
+  if (supports(version, 'currentRules'))
+    await eventually('the replay of the log', async () => Math.min(...indexes()) >= complete.appliedIndex)
+  else
+    await eventually('the wait for the third member', async () =>
+      behind.every(({ log }) => log.includes(`read-only until ${complete.name} has started`)),
+    )
+  const indexesWithoutThird = indexes()
   await start(complete)
 
   const tokens = new Map<string, string>()
@@ -64,7 +82,9 @@ async function update(version: string): Promise<ClusterReport> {
   const owner = await eventually('a sign-in', () => tokenOf('olga').catch(() => null))
   const settled = () =>
     eventually('3 updated members at the same index', async () => {
-      const view = await node.query<ClusterView>(owner, 'cluster.status')
+      // A member restarts to install a copy.
+      const view = await node.query<ClusterView>(owner, 'cluster.status').catch(() => null)
+      if (view === null) return false
       const isUpdated = view.commonVersion !== version
       return isUpdated && view.members.every(({ state, lag }) => state === 'online' && lag === 0) && view
     })
@@ -74,7 +94,7 @@ async function update(version: string): Promise<ClusterReport> {
     async () => (await node.query<{ lag: number }>(owner, 'messages.search', { text: 'pilot' })).lag === 0,
   )
   const results: unknown[] = []
-  for (const { as, procedure, input } of manifest.queries)
+  for (const { as, procedure, input } of scenario === 'unapplied' ? [] : manifest.queries)
     results.push(await node.query(await tokenOf(as), procedure, input))
 
   await node.mutate(owner, 'messages.post', { channel: 'harbour', text: 'After the update' })
@@ -88,8 +108,8 @@ async function update(version: string): Promise<ClusterReport> {
     }))
     return new Set(reports.map(({ replica }) => replica.index)).size === 1 && reports
   })
-  return { manifest, members, results, view, auditVerdict }
+  return { manifest, members, indexesWithoutThird, results, view, auditVerdict }
 }
 
-const [version = '', reportFile = ''] = process.argv.slice(2)
-writeFileSync(reportFile, JSON.stringify(await update(version)))
+const [version = '', scenario, reportFile = ''] = process.argv.slice(2)
+writeFileSync(reportFile, JSON.stringify(await update(version, scenario as Scenario)))

@@ -5,6 +5,9 @@
  * candidate lacks the features of its release, unless their rows name the candidate.
  */
 export const features = {
+  /** The state machine has only the rules that apply once every member runs this version. */
+  currentRules: '0.5.0',
+
   // Every running node has these. The state machine reads them, because a log entry that an older cluster left unapplied must have
   // the same result as on the replicas that applied it.
   /** The state machine checks who proposes a command, and which history a membership change exposes. */

@@ -6,9 +6,9 @@ import { systemClock } from '../../platform/clock.ts'
 import { VersionGuard } from '../../platform/version-window.ts'
 import { MemberVersions } from './member-versions.ts'
 
-const own = '0.5.0'
+const own = '0.6.0'
 
-/** A member of 0.5.0 and its peers, each with its recorded version and the one that it runs; null: it is down. */
+/** A member of 0.6.0 and its peers, each with its recorded version and the one that it runs; null: it is down. */
 async function cluster(...members: [recorded: string, runs: string | null][]) {
   const stack = new AsyncDisposableStack()
   const alerts = new Alerts(systemClock)
@@ -44,14 +44,14 @@ async function cluster(...members: [recorded: string, runs: string | null][]) {
   return { calls, self, others, versions, alerts, [Symbol.asyncDispose]: () => stack.disposeAsync() }
 }
 
-const old = '0.2.0'
+const old = '0.4.0'
 
 test.each<[string, [string, string | null][], boolean]>([
   [
     'a cluster within the window',
     [
-      ['0.3.0', '0.3.0'],
-      ['0.4.0', null],
+      ['0.5.0', '0.5.0'],
+      ['0.5.0', null],
     ],
     true,
   ],
@@ -83,8 +83,8 @@ test.each<[string, [string, string | null][], boolean]>([
   [
     'records that are out of date',
     [
-      [old, '0.4.0'],
-      [old, '0.3.0'],
+      [old, '0.5.0'],
+      [old, '0.5.0'],
     ],
     true,
   ],
@@ -92,7 +92,7 @@ test.each<[string, [string, string | null][], boolean]>([
     'a member that only this node would refuse',
     [
       [old, old],
-      ['0.4.0', '0.4.0'],
+      ['0.5.0', '0.5.0'],
     ],
     false,
   ],
@@ -100,7 +100,7 @@ test.each<[string, [string, string | null][], boolean]>([
     'a member that the majority refuses',
     [
       [old, old],
-      ['0.4.0', own],
+      ['0.5.0', own],
     ],
     true,
   ],
@@ -110,7 +110,7 @@ test.each<[string, [string, string | null][], boolean]>([
   expect(nodes.calls).toEqual([starts ? 'start' : 'wait'])
   const { waitsBecause } = nodes.versions
   expect(waitsBecause && inEnglish(waitsBecause)).toEqual(
-    starts ? null : expect.stringMatching(/node2(, which last ran| runs) version 0.2.0.* 0.3.0 or later/),
+    starts ? null : expect.stringMatching(/node2(, which last ran| runs) version 0.4.0.* 0.5.0 or later/),
   )
 })
 
@@ -119,10 +119,10 @@ test('a member that is too old is refused on the peer link until its update', as
   const { self, others, versions, alerts } = nodes
   const member = others[0]!
   using client = member.peer.clientOf(self)
-  await expect(client.status()).rejects.toThrow('node2 runs version 0.2.0, which is too old')
+  await expect(client.status()).rejects.toThrow('node2 runs version 0.4.0, which is too old')
   expect(alerts.list()).toMatchObject([{ code: 'version-gap' }])
 
-  member.runs = '0.4.0'
+  member.runs = '0.5.0'
   await versions.refresh()
   expect(await client.status()).toEqual({ nodeId: self.nodeId })
   expect(alerts.list()).toEqual([])

@@ -107,7 +107,7 @@ export class MemberVersions {
     )
   }
 
-  /** The status has no version before 0.5.0, but every release answers `update.machine`. */
+  /** A member that is too old has no version in its status, but it answers `update.machine`. */
   async #ask(peer: KnownPeer): Promise<string> {
     using client = this.#cluster.clientOf(peer)
     const status = answerSchema.safeParse(await client.status({ timeoutMs: askMs })).data

@@ -34,6 +34,8 @@ export interface EtcdLogOptions {
   held: () => Text | null
   /** What is known about why the others cannot be reached, a sentence; null: nothing. */
   lost: () => Text | null
+  /** The log applies and proposes nothing until this has resolved. */
+  beforeApplying?: () => Promise<void>
   onFailure: (code: 'disk-full' | 'internal', message: string) => void
   /** Told once when the state cannot be brought up to date by the log, and has to come from another node. */
   onRestoreNeeded: (reason: string) => void

@@ -20,7 +20,7 @@ import { HangingLinks, reachesMajority } from './hanging-links.ts'
 import { middleClock } from './middle-clock.ts'
 import { type HeardReport, NodeReports } from './node-reports.ts'
 import { ownReport } from './own-report.ts'
-import { logPrefix, Proposals, proposalBounds } from './proposals.ts'
+import { logPrefix, newestRevision, Proposals, proposalBounds } from './proposals.ts'
 import { RevisionWaiters } from './revision-waiters.ts'
 import { TakeOver } from './take-over.ts'
 import { whyReadOnly } from './why-read-only.ts'
@@ -244,9 +244,7 @@ export class EtcdLog implements Log {
     this.process.start()
     this.probe.start()
     this.reports.start()
-    if (this.restoreAsked) return
-    this.follow()
-    void this.begin()
+    if (!this.restoreAsked) void this.begin()
   }
 
   /** Says why it does not take part yet. */
@@ -281,8 +279,7 @@ export class EtcdLog implements Log {
    * @throws EtcdError when the cluster does not answer; Error when it is not applied in time, or not any more
    */
   async readIndex(): Promise<void> {
-    const newest = await this.client.list(logPrefix, { keysOnly: true })
-    const revision = Math.max(0, ...newest.map((kv) => kv.modRevision))
+    const revision = await newestRevision(this.client)
     if (this.revision < revision) await this.waiters.wait(revision)
   }
 
@@ -348,8 +345,11 @@ export class EtcdLog implements Log {
     this.position = await this.taking.run({ t: 'adopt', generation, revision, survivor })
   }
 
-  /** Gets this start's epoch, which is greater than that of any start before. */
+  /** Follows the log, and gets this start's epoch, which is greater than that of any earlier start. */
   private async begin(): Promise<void> {
+    await this.o.beforeApplying?.()
+    if (this.restoreAsked) return
+    this.follow()
     while (!this.stopping) {
       try {
         const at = String(this.o.clock.now())

@@ -245,6 +245,12 @@ export class Proposals {
 }
 
 export const logPrefix = '/log/'
+
+/** The revision of the last committed entry. @throws EtcdError without a quorum */
+export async function newestRevision(client: Pick<EtcdClient, 'list'>): Promise<number> {
+  const keys = await client.list(logPrefix, { keysOnly: true })
+  return Math.max(0, ...keys.map(({ modRevision }) => modRevision))
+}
 /** gRPC RESOURCE_EXHAUSTED: the database is full, or too many requests wait. */
 const overloaded = 8
 const keptTimes = 32
