@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import {
   type BackupList,
   type BackupSchedule,
@@ -109,7 +110,7 @@ async function create(flags: NodeFlags): Promise<void> {
   const { startedAt } = await api.backups.create.mutate()
   let said = ''
   for (;;) {
-    await new Promise((resolve) => setTimeout(resolve, pollMs))
+    await sleep(pollMs)
     let now: BackupStatus
     try {
       now = await api.backups.status.query()

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto'
 import { readFile, rename } from 'node:fs/promises'
 import { arch, platform, release } from 'node:os'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Api, ApiOptions } from '@holdfast/api/client/api'
 import type { DeviceKey } from '@holdfast/api/client/device-key'
 import type { Login } from '@holdfast/api/client/login'
@@ -239,7 +240,7 @@ async function learnNodes(name: string, profile: Profile, nodes: NodeList): Prom
     firstAttempts: 1,
   })
   try {
-    await Promise.race([client.live(), new Promise((resolve) => setTimeout(resolve, learnMs).unref())])
+    await Promise.race([client.live(), sleep(learnMs, undefined, { ref: false })])
     await rememberUrls(name, profile, nodes.urls)
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error

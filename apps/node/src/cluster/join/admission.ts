@@ -1,5 +1,7 @@
 /** The new node's side of joining: asks a member to be admitted, and stores its membership. */
+
 import { rmSync } from 'node:fs'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Admission, ClusterAdmit } from '@holdfast/api/contract/cluster'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { DataFolder } from '../../data/data-folder.ts'
@@ -82,7 +84,7 @@ async function patiently<T>(ask: () => Promise<T>, onWait: (reason: string) => v
       if (!later || tries === patienceTries || performance.now() > deadline) throw error
       if (error.message !== told) onWait(error.message)
       told = error.message
-      await new Promise((resolve) => setTimeout(resolve, patienceMs))
+      await sleep(patienceMs)
     }
   }
 }

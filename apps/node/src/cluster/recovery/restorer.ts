@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { KnownPeer } from '../../data/membership.ts'
 import type { EtcdLog } from '../../log/etcd/etcd-log.ts'
 import type { Logger } from '../../platform/logger.ts'
@@ -48,7 +49,7 @@ export class Restorer {
           logger.warn({ err: error, from: peer.name }, 'could not get a snapshot; trying the next node')
         }
       }
-      await new Promise((resolve) => setTimeout(resolve, againMs))
+      await sleep(againMs)
     }
   }
 

@@ -1,7 +1,9 @@
 /** Nodes of a cluster for tests: real etcd, real databases, no HTTP. Every node is on loopback with ports of its own. */
+
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { clusterMigrations, migrate, openDatabase } from '@holdfast/db'
 import { freePorts } from '../../../test/free-ports.ts'
 import { systemClock } from '../../platform/clock.ts'
@@ -29,7 +31,7 @@ export async function until(what: string, holds: () => boolean | Promise<boolean
   const end = performance.now() + guardMs
   while (!(await holds())) {
     if (performance.now() > end) throw new Error(`It never came to this: ${what}.`)
-    await new Promise((resolve) => setTimeout(resolve, pollMs))
+    await sleep(pollMs)
   }
 }
 

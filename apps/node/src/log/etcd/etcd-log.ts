@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { inEnglish, msg } from '@holdfast/api/contract/node-text'
 import type { Text } from '@holdfast/api/contract/text-fields'
 import { Job } from '../../platform/jobs/job.ts'
@@ -313,8 +314,7 @@ export class EtcdLog implements Log {
   async stop(): Promise<void> {
     this.stopping = true
     const until = this.o.clock.monotonic() + drainMs
-    while (!this.proposals.idle && this.writable && this.o.clock.monotonic() < until)
-      await new Promise((resolve) => setTimeout(resolve, 10))
+    while (!this.proposals.idle && this.writable && this.o.clock.monotonic() < until) await sleep(10)
     this.proposals.stop()
     for (const timer of this.timers) clearTimeout(timer)
     this.probe.stop()
@@ -357,7 +357,7 @@ export class EtcdLog implements Log {
         await this.probe.look()
         return
       } catch {
-        await new Promise((resolve) => setTimeout(resolve, epochAgainMs))
+        await sleep(epochAgainMs)
       }
     }
   }

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import type Database from 'better-sqlite3'
 import { type LeafRange, leafHash, RangeRoots } from '../../state/audit/merkle.ts'
 
@@ -40,7 +41,7 @@ export class AuditTree {
       if (leaves.length === 0) break
       for (const [i, leaf] of leaves.entries()) roots.add(next + i, () => leaf)
       next += leaves.length
-      await new Promise((resolve) => setImmediate(resolve))
+      await nextTurn()
     }
     return roots.roots()
   }

@@ -1,5 +1,6 @@
 /** Nodes that apply the same commands, each with its own database, key and checkpointer; and a hand that rewrites history. */
 
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import type Database from 'better-sqlite3'
 import { Parts } from '../../data/part.ts'
@@ -65,7 +66,7 @@ export class TestCluster implements AsyncDisposable {
   async settle(): Promise<void> {
     for (let quiet = 0, before = this.#applied; quiet < settleTurns; quiet++) {
       await this.clock.advance(0, { awaitRuns: false })
-      await new Promise((resolve) => setImmediate(resolve))
+      await nextTurn()
       if (this.#applied !== before) quiet = 0
       before = this.#applied
     }

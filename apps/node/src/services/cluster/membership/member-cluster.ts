@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Caller, Origin } from '@holdfast/api/contract/calls'
 import type {
   Admission,
@@ -204,7 +205,7 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
     const { clock, directory, folder } = this.o.core
     const until = clock.monotonic() + outMs
     while (directory.nodes.has(folder.identity.nodeId) && clock.monotonic() < until)
-      await new Promise((resolve) => setTimeout(resolve, leaderAgainMs))
+      await sleep(leaderAgainMs)
     return !directory.nodes.has(folder.identity.nodeId)
   }
 
@@ -280,7 +281,7 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
     await core.nodeCalls.callLeader(handOverCall, null)
     const until = clock.monotonic() + handOverMs
     while ((cluster.leader()?.id ?? nodeId) === nodeId && clock.monotonic() < until)
-      await new Promise((resolve) => setTimeout(resolve, leaderAgainMs))
+      await sleep(leaderAgainMs)
   }
 
   private async newInvitation(minutes: number, actor: Actor) {

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { msg } from '@holdfast/api/contract/node-text'
@@ -121,7 +122,7 @@ export class Timekeeper implements TimeApi {
     while (!isSet()) {
       if (machineClock.monotonic() > until)
         throw new HoldfastError('internal', "The clock could not be set. Check the machine's system log.")
-      await new Promise((resolve) => setTimeout(resolve, 200))
+      await sleep(200)
     }
     return this.confirm({ at: Math.round(machineClock.now()) }, caller)
   }

@@ -1,4 +1,5 @@
 import type { RemoteInfo } from 'node:dgram'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { infoOf } from './announcement.ts'
 import { BeaconReceiver } from './beacon-receiver.ts'
 import { BEACON_PORT, linkTargets } from './beacon-service.ts'
@@ -116,6 +117,5 @@ const POLL_MS = 25
 
 async function waitUntil(done: () => boolean, timeoutMs: number, signal?: AbortSignal): Promise<void> {
   const endMs = performance.now() + timeoutMs
-  while (performance.now() < endMs && !signal?.aborted && !done())
-    await new Promise((resolve) => setTimeout(resolve, Math.min(POLL_MS, timeoutMs)))
+  while (performance.now() < endMs && !signal?.aborted && !done()) await sleep(Math.min(POLL_MS, timeoutMs))
 }

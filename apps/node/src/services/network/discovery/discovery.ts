@@ -11,6 +11,7 @@
 
 import { lookup } from 'node:dns/promises'
 import { isIP } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { type DiscoverySettings, parseHostPort } from '@holdfast/api/contract/discovery'
 import { interfaceIndex } from '../../../platform/addresses.ts'
 import { announcementOf, beaconFields, type DiscoveryIdentity, infoOf } from './announcement.ts'
@@ -313,7 +314,7 @@ async function staticSighting(text: string, ask: boolean): Promise<Sighting> {
 
 async function resolve(host: string): Promise<string[]> {
   if (isIP(host)) return [host]
-  const timeout = new Promise<[]>((done) => setTimeout(() => done([]), LOOKUP_TIMEOUT_MS).unref())
+  const timeout = sleep(LOOKUP_TIMEOUT_MS, [], { ref: false })
   const found = lookup(host, { all: true }).catch(() => [])
   return (await Promise.race([found, timeout])).slice(0, LOOKUP_ADDRESSES_MAX).map((entry) => entry.address)
 }

@@ -1,4 +1,5 @@
 /** Pages through the ended faults, newest first. */
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { type Alarm, timerOf } from '../../../../state/alarms/alarm.ts'
 import type { AlarmPlace, AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
 import type { AlarmBoard } from '../alarm-board.ts'
@@ -34,7 +35,7 @@ export async function readHistory(
   const found: Alarm[] = []
   let from: AlarmPlace | undefined = placeOf(before)
   for (let scanned = 0; from && found.length <= limit && scanned < historyLimits.scannedRows; ) {
-    if (scanned > 0) await new Promise(setImmediate)
+    if (scanned > 0) await nextTurn()
     const count = scanned === 0 ? limit + 1 : historyLimits.batchRows
     const start: AlarmPlace = from
     const stored = rows.endedBefore(channelNos, start, count)
