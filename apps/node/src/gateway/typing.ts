@@ -1,5 +1,6 @@
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import type { Clock } from '../platform/clock.ts'
+import { lru } from '../platform/lru.ts'
 import { type PresencePeers, typingKind, typingSchema } from '../services/devices/presence/presence-peers.ts'
 import { may } from '../state/conversation.ts'
 import type { ChannelRecord, Directory } from '../state/directory.ts'
@@ -20,7 +21,7 @@ export class Typing {
     fanOut: FanOut
     clock: Clock
   }
-  private readonly toldAt = new Map<string, number>()
+  private readonly toldAt = lru<string, number>(maxRemembered)
 
   constructor(options: Typing['options']) {
     this.options = options
@@ -34,7 +35,6 @@ export class Typing {
     const key = `${channel.id} ${person}`
     const now = clock.monotonic()
     if (now - (this.toldAt.get(key) ?? Number.NEGATIVE_INFINITY) < everyMs) return
-    if (this.toldAt.size >= maxRemembered) this.toldAt.clear()
     this.toldAt.set(key, now)
     this.show(channel, person, typist)
     peers?.send(typingKind, { channel: channel.id, person })

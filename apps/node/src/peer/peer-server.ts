@@ -4,6 +4,7 @@
  * row pins, else 403 · 4 a version that is not too old, else 409 · 5 not more at once than bounded, else 429 · 6 the route.
  * What a request says is never acted on before.
  */
+
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { createServer, type Server } from 'node:https'
 import type { AddressInfo } from 'node:net'
@@ -15,6 +16,7 @@ import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import type { Text } from '@holdfast/api/contract/text-fields'
 import { type WebSocket, WebSocketServer } from 'ws'
 import type { Logger } from '../platform/logger.ts'
+import { lru } from '../platform/lru.ts'
 import { peerBounds } from './bounds.ts'
 import { PeerListenError } from './errors.ts'
 import {
@@ -121,7 +123,7 @@ export class PeerServer implements AsyncDisposable {
     maxPayload: peerBounds.frameBytes,
   })
   readonly #sockets = new Set<Duplex>()
-  readonly #loggedAt = new Map<string, number>()
+  readonly #loggedAt = lru<string, number>(peerBounds.connections)
   #server: Server | null = null
   #stopping = false
   #generation = ''
@@ -356,7 +358,6 @@ export class PeerServer implements AsyncDisposable {
   #log(who: string, why: string): void {
     const now = performance.now()
     if (now - (this.#loggedAt.get(who) ?? Number.NEGATIVE_INFINITY) < peerBounds.refusalLogMs) return
-    if (this.#loggedAt.size >= peerBounds.connections) this.#loggedAt.clear()
     this.#loggedAt.set(who, now)
     this.#options.logger.warn({ who }, `the peer server refused a connection: ${why}`)
   }

@@ -1,5 +1,7 @@
 /** Reading certificates with Node's own parser; making them is in ca.ts. */
+
 import { createHash, createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from 'node:crypto'
+import { lru } from '../platform/lru.ts'
 
 /** A certificate is renewed when no more than this is left: a third of the life that browsers accept. */
 const renewalMs = 275 * 86_400_000
@@ -15,10 +17,9 @@ const maxParsed = 64
 
 /** Remembers results by PEM text: requests and periodic jobs ask about the same few certificates, which are slow to parse. */
 function cachedByPem(read: (certificate: X509Certificate) => string): (pem: string) => string {
-  const results = new Map<string, string>()
+  const results = lru<string, string>(maxParsed)
   return (pem) => {
     const result = results.get(pem) ?? read(new X509Certificate(pem))
-    if (results.size >= maxParsed) results.clear()
     results.set(pem, result)
     return result
   }

@@ -1,8 +1,9 @@
 import type { Clock } from '../platform/clock.ts'
+import { backoffMs } from '../platform/jobs/backoff.ts'
+import { type Lru, lru } from '../platform/lru.ts'
 
-/** The first wait after too many wrong guesses; each further one doubles it up to the longest. */
-const firstWaitMs = 30_000
-const longestWaitMs = 3600_000
+/** The wait after too many wrong guesses. */
+const backoff = { firstMs: 30_000, maxMs: 3600_000 }
 /** Wrong guesses count no more after a day without another one. */
 const forgetMs = 86_400_000
 
@@ -22,7 +23,7 @@ interface Count {
 
 interface Counts {
   /** By where they come from: an address, a browser, a device. */
-  bySource: Map<string, Count>
+  bySource: Lru<string, Count>
   /** Of all sources that nobody has signed in from. */
   strangers: Count
 }
@@ -35,22 +36,23 @@ export class GuessCounts {
   readonly #bounds: GuessBounds
   readonly #clock: Pick<Clock, 'monotonic'>
   /** In the order of their last guess. */
-  readonly #names = new Map<string, Counts>()
+  readonly #names: Lru<string, Counts>
 
   constructor(bounds: GuessBounds, clock: Pick<Clock, 'monotonic'>) {
     this.#bounds = bounds
     this.#clock = clock
+    this.#names = lru(bounds.maxNames)
   }
 
   /** Milliseconds until the source, or strangers together (null), may guess again; `free` guesses cost no wait. */
   waitMs(name: string, source: string | null, free: number): number {
-    const counts = this.#names.get(name)
-    return this.#wait(source === null ? counts?.strangers : counts?.bySource.get(source), free)
+    const counts = this.#names.peek(name)
+    return this.#wait(source === null ? counts?.strangers : counts?.bySource.peek(source), free)
   }
 
   /** The longest wait of anybody who guesses at the name. */
   longestWaitMs(name: string, free: { source: number; strangers: number }): number {
-    const counts = this.#names.get(name)
+    const counts = this.#names.peek(name)
     if (counts === undefined) return 0
     const waits = [...counts.bySource.values()].map((count) => this.#wait(count, free.source))
     return Math.max(this.#wait(counts.strangers, free.strangers), ...waits)
@@ -58,14 +60,13 @@ export class GuessCounts {
 
   /** Counts a guess before it is judged. @returns what takes it back; with `all`, everything that this source got wrong */
   add(name: string, source: string, isStranger: boolean): (share: 'one' | 'all') => number {
-    const counts = this.#names.get(name) ?? { bySource: new Map(), strangers: { guesses: 0, at: 0 } }
-    this.#names.delete(name)
+    const counts = this.#names.peek(name) ?? {
+      bySource: lru<string, Count>(this.#bounds.maxSources),
+      strangers: { guesses: 0, at: 0 },
+    }
     this.#names.set(name, counts)
-    forgetOldest(this.#names, this.#bounds.maxNames)
-    const own = this.#fresh(counts.bySource.get(source))
-    counts.bySource.delete(source)
+    const own = this.#fresh(counts.bySource.peek(source))
     counts.bySource.set(source, own)
-    forgetOldest(counts.bySource, this.#bounds.maxSources)
     const undoOwn = this.#count(own)
     if (isStranger) counts.strangers = this.#fresh(counts.strangers)
     const undoStranger = isStranger ? this.#count(counts.strangers) : () => {}
@@ -84,11 +85,7 @@ export class GuessCounts {
 
   #wait(count: Count | undefined, free: number): number {
     if (count === undefined || count.guesses < free) return 0
-    const doublings = Math.min(20, count.guesses - free)
-    return Math.max(
-      0,
-      count.at + Math.min(longestWaitMs, firstWaitMs * 2 ** doublings) - this.#clock.monotonic(),
-    )
+    return Math.max(0, count.at + backoffMs(backoff, count.guesses - free + 1) - this.#clock.monotonic())
   }
 
   #fresh(count: Count | undefined): Count {
@@ -107,9 +104,4 @@ export class GuessCounts {
       if (count.at === at) count.at = before
     }
   }
-}
-
-function forgetOldest(map: Map<string, unknown>, most: number): void {
-  const [oldest] = map.keys()
-  if (map.size > most && oldest !== undefined) map.delete(oldest)
 }

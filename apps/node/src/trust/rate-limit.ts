@@ -1,5 +1,6 @@
 import { isIPv6 } from 'node:net'
 import type { Clock } from '../platform/clock.ts'
+import { type Lru, lru } from '../platform/lru.ts'
 import { addressesOf, throughEdge } from '../platform/networks.ts'
 
 export interface RateLimit {
@@ -18,23 +19,18 @@ interface Bucket {
   left: number
   /** Monotonic milliseconds of the last refill. */
   at: number
-  /** Monotonic milliseconds when it became the newest of all. */
-  movedAt: number
 }
-
-/** A busy key becomes the newest at most so often: moving it costs more than all else that a frame spends here. */
-const moveEveryMs = 1000
 
 /** A token bucket per key, in a bounded map. */
 export class RateLimiter {
   readonly #limit: RateLimit
   readonly #clock: Pick<Clock, 'monotonic'>
-  /** In the order of last use, to a second. */
-  readonly #buckets = new Map<string, Bucket>()
+  readonly #buckets: Lru<string, Bucket>
 
   constructor(limit: RateLimit, clock: Pick<Clock, 'monotonic'>) {
     this.#limit = limit
     this.#clock = clock
+    this.#buckets = lru(limit.maxKeys)
   }
 
   /** Keys remembered now. */
@@ -60,7 +56,7 @@ export class RateLimiter {
   /** Milliseconds until `take` with this cost can succeed; 0: now; Infinity: never, the cost is above the burst. */
   waitMs(key: string, cost = 1): number {
     if (cost > this.#limit.burst) return Number.POSITIVE_INFINITY
-    const bucket = this.#buckets.get(key)
+    const bucket = this.#buckets.peek(key)
     // What was there at the last refill is there now, whatever time it is.
     if (bucket === undefined || bucket.left >= cost) return 0
     const left = this.#leftAt(bucket, this.#clock.monotonic())
@@ -92,24 +88,13 @@ export class RateLimiter {
     const now = this.#clock.monotonic()
     const known = this.#buckets.get(key)
     if (known === undefined) {
-      if (this.#buckets.size >= this.#limit.maxKeys) this.#forgetOldest()
-      const bucket = { left: this.#limit.burst, at: now, movedAt: now }
+      const bucket = { left: this.#limit.burst, at: now }
       this.#buckets.set(key, bucket)
       return bucket
     }
     known.left = this.#leftAt(known, now)
     known.at = now
-    if (now - known.movedAt >= moveEveryMs) {
-      known.movedAt = now
-      this.#buckets.delete(key)
-      this.#buckets.set(key, known)
-    }
     return known
-  }
-
-  #forgetOldest(): void {
-    const oldest = this.#buckets.keys().next()
-    if (oldest.done !== true) this.#buckets.delete(oldest.value)
   }
 }
 

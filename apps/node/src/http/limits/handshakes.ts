@@ -7,9 +7,11 @@
  * its own address · 4. turns alternate between the newest and the oldest, among addresses and within one · 5. health checkers get
  * every second turn · 6. an address pauses for each connection that was cut for abuse.
  */
+
 import type { Server } from 'node:https'
 import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
+import { lru } from '../../platform/lru.ts'
 import { isLoopback } from '../../platform/networks.ts'
 import { addressKey } from '../../trust/rate-limit.ts'
 import { clientAddress } from '../server/client-address.ts'
@@ -51,8 +53,7 @@ export class Handshakes {
   #arrived: Waiting[] = []
   readonly #clients = new TwoEndedQueue<Address>()
   readonly #checkers = new TwoEndedQueue<Address>()
-  /** In the order of their last health check. */
-  readonly #checkerKeys = new Set<string>()
+  readonly #checkerKeys = lru<string, true>(httpBounds.healthCheckers)
   readonly #releases = new Map<Socket, () => void>()
   /** Queued and running handshakes, each with its listener for `close`. */
   readonly #unfinished = new Map<Socket, () => void>()
@@ -132,10 +133,7 @@ export class Handshakes {
 
   /** Step 5: the connection's address has made a health check. */
   checkedHealth(socket: Socket): void {
-    const key = addressKey(clientAddress(socket))
-    this.#checkerKeys.delete(key)
-    const [oldest = key] = this.#checkerKeys.add(key)
-    if (this.#checkerKeys.size > httpBounds.healthCheckers) this.#checkerKeys.delete(oldest)
+    this.#checkerKeys.set(addressKey(clientAddress(socket)), true)
   }
 
   /** Step 6. */

@@ -6,6 +6,7 @@ import type { FileView } from '@holdfast/api/contract/files'
 import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { Authority } from '../../data/authority.ts'
+import { lru } from '../../platform/lru.ts'
 import { isReadable, usesSql } from '../../state/apply/files.ts'
 import { demandShownDevice } from '../identity/auth/device-policy.ts'
 import type { Fetches } from './fetches.ts'
@@ -42,7 +43,7 @@ export class ReadableFiles {
   readonly #rows: Database.Statement
   readonly #uses: Database.Statement
   readonly #previews: Database.Statement
-  readonly #sums = new Map<string, Promise<string | null>>()
+  readonly #sums = lru<string, Promise<string | null>>(maxSums)
 
   constructor(options: ReadableFilesOptions) {
     this.#o = options
@@ -162,8 +163,6 @@ export class ReadableFiles {
     const forget = () => this.#sums.delete(id)
     // A file that is missing may come back.
     sum.then((found) => found === null && forget(), forget)
-    const [oldest] = this.#sums.keys()
-    if (this.#sums.size > maxSums && oldest !== undefined) this.#sums.delete(oldest)
     return sum
   }
 }

@@ -6,6 +6,7 @@
  */
 
 import type { AckRequest, CloseReason } from '@holdfast/api/contract/alarm-state'
+import { lru } from '../../platform/lru.ts'
 import type { Directory } from '../directory.ts'
 import {
   type Acknowledgement,
@@ -30,12 +31,12 @@ import {
 } from './alarm.ts'
 import { askedMembers, audienceOf, isAwaited, recipientsOf } from './alarm-access.ts'
 
+const maxLastMissing = 1000
 /**
  * By alarm ID, the index of the recipient who was last found missing. Every answer looks for a missing recipient, and starting there
  * keeps the lookups linear in the recipients. The search wraps around, so its result does not depend on this hint.
  */
-const lastMissing = new Map<string, number>()
-const maxLastMissing = 1000
+const lastMissing = lru<string, number>(maxLastMissing)
 
 export abstract class AlarmActions implements Rules {
   protected readonly store: AlarmStore
@@ -291,7 +292,6 @@ export abstract class AlarmActions implements Rules {
       const index = (start + i) % recipients.length
       const personNo = recipients[index] as number
       if (!isAwaited(alarm, members, personNo) || this.store.hasAcknowledged(id, personNo)) continue
-      if (lastMissing.size >= maxLastMissing) lastMissing.clear()
       lastMissing.set(id, index)
       return false
     }

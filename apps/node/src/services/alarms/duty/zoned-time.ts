@@ -5,10 +5,11 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { joinTexts, msg } from '@holdfast/api/contract/node-text'
 import { parseTimeZone, timeZoneWarning } from '@holdfast/api/contract/time-zone'
 import { Temporal } from 'temporal-polyfill'
+import { lru } from '../../../platform/lru.ts'
 
 export const dayMs = 86_400_000
 const cachedInstants = 10_000
-const instants = new Map<string, number>()
+const instants = lru<string, number>(cachedInstants)
 
 export const zonedTime = (at: number, timeZone: string): Temporal.ZonedDateTime =>
   Temporal.Instant.fromEpochMilliseconds(Math.floor(at)).toZonedDateTimeISO(timeZone)
@@ -22,7 +23,6 @@ export function instantOf(day: number, time: string, timeZone: string): number {
   const at =
     instants.get(key) ??
     Temporal.PlainDateTime.from(`${dateOf(day)}T${time}`).toZonedDateTime(timeZone).epochMilliseconds
-  if (instants.size >= cachedInstants) instants.clear()
   instants.set(key, at)
   return at
 }

@@ -1,5 +1,6 @@
 import type { DropReason, InputActivity, RefusedSender } from '@holdfast/api/contract/node-config'
 import type { Clock } from '../../../platform/clock.ts'
+import { type Lru, lru } from '../../../platform/lru.ts'
 import type { ProtocolName, Sender } from './alarm.ts'
 
 /** Combinations of address and reason that are kept per protocol. */
@@ -10,7 +11,7 @@ export class Activity {
   readonly #clock: Pick<Clock, 'now'>
   readonly #received = new Map<ProtocolName, InputActivity['lastReceived']>()
   /** By address and reason, the oldest first. */
-  readonly #refused = new Map<ProtocolName, Map<string, RefusedSender>>()
+  readonly #refused = new Map<ProtocolName, Lru<string, RefusedSender>>()
 
   constructor(clock: Pick<Clock, 'now'>) {
     this.#clock = clock
@@ -21,20 +22,17 @@ export class Activity {
   }
 
   refused({ protocol, address }: Sender, reason: DropReason): void {
-    const senders = this.#refused.get(protocol) ?? new Map<string, RefusedSender>()
+    const senders = this.#refused.get(protocol) ?? lru<string, RefusedSender>(maxRefusedSenders)
     this.#refused.set(protocol, senders)
     const key = `${address} ${reason}`
     const count = (senders.get(key)?.count ?? 0) + 1
-    senders.delete(key)
     senders.set(key, { address, reason, count, lastAt: this.#clock.now() })
-    const [oldest] = senders.keys()
-    if (senders.size > maxRefusedSenders && oldest !== undefined) senders.delete(oldest)
   }
 
   of(protocol: ProtocolName): InputActivity {
     return {
       lastReceived: this.#received.get(protocol) ?? null,
-      refused: [...(this.#refused.get(protocol)?.values() ?? [])].reverse(),
+      refused: [...(this.#refused.get(protocol)?.values() ?? [])],
     }
   }
 }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { heldSharedAddress } from '../../../platform/addresses.ts'
+import { lru } from '../../../platform/lru.ts'
 import { bindUdp } from './bind-udp.ts'
 import type { Protocol, ProtocolOptions } from './protocol.ts'
 import { type Element, MalformedSnmp } from './snmp-ber.ts'
@@ -58,8 +59,10 @@ export const takeSnmp: Protocol = async ({ port, host, intake, logger, sharedAdd
 
 export class SnmpReceiver {
   readonly #intake: Pick<ProtocolOptions['intake'], 'take' | 'drop' | 'snmpUserAt'>
-  /** By sender and request id, the oldest first. */
-  readonly #informs = new Map<string, { digest: string; atMs: number; stored: Promise<boolean> }>()
+  /** By sender and request id. */
+  readonly #informs = lru<string, { digest: string; atMs: number; stored: Promise<boolean> }>(
+    remembered.informs,
+  )
 
   constructor(intake: Pick<ProtocolOptions['intake'], 'take' | 'drop' | 'snmpUserAt'>) {
     this.#intake = intake
@@ -97,16 +100,13 @@ export class SnmpReceiver {
   async #storeOnce(pdu: Element, { address, port }: Sender): Promise<boolean> {
     const key = `${address} ${port} ${requestIdOf(pdu)}`
     const digest = createHash('sha256').update(pdu.content).digest('base64')
-    const known = this.#informs.get(key)
+    const known = this.#informs.peek(key)
     const atMs = performance.now()
     if (known?.digest === digest && atMs - known.atMs < remembered.ms) return known.stored
     const inform = { digest, atMs, stored: this.#store(pdu, address) }
-    this.#informs.delete(key)
     this.#informs.set(key, inform)
-    const [oldest] = this.#informs.keys()
-    if (this.#informs.size > remembered.informs && oldest !== undefined) this.#informs.delete(oldest)
     const isStored = await inform.stored
-    if (!isStored && this.#informs.get(key) === inform) this.#informs.delete(key)
+    if (!isStored && this.#informs.peek(key) === inform) this.#informs.delete(key)
     return isStored
   }
 }

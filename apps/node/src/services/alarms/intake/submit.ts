@@ -2,12 +2,14 @@
  * The one way in for machines' alarms: 1. the source's rules decide · 2. the input is logged for staff · 3. the report is stored,
  * or else spooled, where it rings as "not yet stored".
  */
+
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import type { PostedView } from '@holdfast/api/contract/messages'
 import type { Standing } from '../../../data/standing.ts'
 import { noChanges } from '../../../log/settle.ts'
+import { lru } from '../../../platform/lru.ts'
 import { newId } from '../../../platform/random.ts'
 import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
 import { type Decision, decide, outcomeOf, type Source, sourceOf } from '../rules/decide.ts'
@@ -72,7 +74,7 @@ export type Receipt = PostedView & { ignored?: true; truncated?: true }
 export class Submitter {
   readonly #o: SubmitterOptions
   /** By lane, the fingerprint of the device's latest input. */
-  readonly #latest = new Map<string, string>()
+  readonly #latest = lru<string, string>(maxDevices)
 
   constructor(options: SubmitterOptions) {
     this.#o = options
@@ -100,8 +102,7 @@ export class Submitter {
       return true
     }
     const spooled = spooledOf(alarm, decision, context, source.keysSpanTopics)
-    const [oldest = ''] = this.#latest.set(lane, spooled.fingerprint).keys()
-    if (this.#latest.size > maxDevices) this.#latest.delete(oldest)
+    this.#latest.set(lane, spooled.fingerprint)
     const isRepeat = previous === spooled.fingerprint && this.#mayDrop(spooled, channels)
     const { files, awaitsConfirmation } = alarm
     const isEnclosed = files && (files.length > 0 || Buffer.byteLength(alarm.text) > limits.bodyBytes / 2)

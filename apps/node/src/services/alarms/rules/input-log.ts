@@ -1,6 +1,8 @@
 /** The latest inputs of each source at this node, from which staff write rules. They are only in memory. */
+
 import type { InputOutcome } from '@holdfast/api/contract/equipment'
 import { type InputProtocol, sourceRuleLimits } from '@holdfast/api/contract/source-rules'
+import { LRUCache } from 'lru-cache'
 import { newId } from '../../../platform/random.ts'
 import { fieldLimits, type Report } from './report.ts'
 
@@ -19,28 +21,21 @@ export interface LoggedInput {
 }
 
 export class InputLog {
-  /** By program ID; both oldest first. */
-  readonly #sources = new Map<string, LoggedInput[]>()
-  #size = 0
+  /** By program ID, oldest first. */
+  readonly #sources = new LRUCache<string, LoggedInput[]>({
+    maxSize: maxInputs,
+    sizeCalculation: (inputs) => inputs.length,
+  })
 
   add(programId: string, input: Omit<LoggedInput, 'id'>): void {
-    const inputs = this.#remove(programId).slice(1 - sourceRuleLimits.inputs)
+    const inputs = this.of(programId).slice(1 - sourceRuleLimits.inputs)
     inputs.push({ ...input, id: newId('i'), report: shortened(input.report) })
     this.#sources.set(programId, inputs)
-    this.#size += inputs.length
-    while (this.#size > maxInputs) this.#remove(this.#sources.keys().next().value ?? '')
   }
 
   /** Oldest first. */
   of(programId: string): readonly LoggedInput[] {
-    return this.#sources.get(programId) ?? []
-  }
-
-  #remove(programId: string): LoggedInput[] {
-    const inputs = this.#sources.get(programId) ?? []
-    this.#sources.delete(programId)
-    this.#size -= inputs.length
-    return inputs
+    return this.#sources.peek(programId) ?? []
   }
 }
 

@@ -5,6 +5,7 @@ import type Database from 'better-sqlite3'
 import type { Listeners } from '../../../data/changes.ts'
 import type { Home } from '../../../data/standing.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { lru } from '../../../platform/lru.ts'
 import { type Alarm, acknowledgementOf, dueStepOf, revisionId, timerOf } from '../../../state/alarms/alarm.ts'
 import { offeredActions } from '../../../state/alarms/alarm-offers.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
@@ -73,7 +74,7 @@ export class AlarmBoard {
   /** The writer thread may commit between 2 statements, which would pair an open alarm with the answer that closed it. */
   readonly #readSnapshot: (id: string, previous: BoardAlarm | undefined) => BoardAlarm | undefined
   readonly #open = new Map<string, BoardAlarm>()
-  readonly #closed = new Map<string, BoardAlarm>()
+  readonly #closed = lru<string, BoardAlarm>(boardLimits.closedAlarms)
   /** IDs of the open alarms whose entries have not reached this edge node yet. */
   readonly #incomplete = new Set<string>()
   /** The alarms of spooled reports. They ring like the others, but nothing else concerns them, so `open` lacks them. */
@@ -169,7 +170,7 @@ export class AlarmBoard {
 
   /** Includes queued acknowledgements, but only of the alarms in memory. */
   hasAcknowledged(id: string, personNo: number): boolean {
-    return (this.#open.get(id) ?? this.#closed.get(id))?.acknowledged.has(personNo) ?? false
+    return (this.#open.get(id) ?? this.#closed.peek(id))?.acknowledged.has(personNo) ?? false
   }
 
   /** Replaces the reports that wait in spools. */
@@ -380,7 +381,7 @@ export class AlarmBoard {
   /** Reads 1 row for a known alarm, so that the work is linear in the recipients. */
   #storedAcknowledgements(recordIds: readonly string[]): void {
     for (const { alarmId, personNo } of recordIds.map(acknowledgementOf)) {
-      const known = this.#open.get(alarmId) ?? this.#closed.get(alarmId)
+      const known = this.#open.get(alarmId) ?? this.#closed.peek(alarmId)
       const isAcknowledged = this.#overlay.hasAcknowledged(alarmId, personNo)
       if (known?.acknowledged.has(personNo) === isAcknowledged) continue
       // A revision removes acknowledgements.
@@ -428,7 +429,7 @@ export class AlarmBoard {
   #refresh(id: string): BoardAlarm | undefined {
     const listener = this.#listener
     if (listener === null) return undefined
-    const previous = this.#open.get(id) ?? this.#closed.get(id)
+    const previous = this.#open.get(id) ?? this.#closed.peek(id)
     const current = this.#readSnapshot(id, previous)
     if (current === undefined) return undefined
     this.#remember(current)
@@ -489,8 +490,6 @@ export class AlarmBoard {
     }
     this.#open.delete(id)
     this.#closed.set(id, current)
-    const [oldest = ''] = this.#closed.keys()
-    if (this.#closed.size > boardLimits.closedAlarms) this.#closed.delete(oldest)
   }
 }
 

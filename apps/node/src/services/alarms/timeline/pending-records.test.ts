@@ -57,7 +57,7 @@ test('the records of an alarm that never arrives are given up', () => {
   const pending = start()
   pending.add([repeat('rejected', 1)])
   let attempts = 0
-  for (; pending.nextBatch().length > 0; time.now += pendingLimits.maxPauseMs) {
+  for (; pending.nextBatch().length > 0; time.now += pendingLimits.backoff.maxMs) {
     attempts += 1
     pending.settle(['rejected'])
   }

@@ -1,7 +1,10 @@
 /** The records that this process has not stored yet. They survive an outage of any length in limited space, and a restart. */
+
 import * as z from 'zod'
 import type { NodeValues } from '../../../data/node-values.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { backoffMs } from '../../../platform/jobs/backoff.ts'
+import { lru } from '../../../platform/lru.ts'
 import { detailText, mergeSpans, type TimelineRecord } from '../../../state/alarms/timeline-spans.ts'
 import { batchLimits, validRecords } from './observations.ts'
 
@@ -10,8 +13,7 @@ export const pendingLimits = {
   records: 30_000,
   renamed: 10_000,
   /** An alarm that the core does not have yet, because it is queued or spooled, is tried again with a doubling pause. */
-  firstPauseMs: 500,
-  maxPauseMs: 600_000,
+  backoff: { firstMs: 500, maxMs: 600_000 },
   /** About 1 day. The alarm was then rejected, or retention has removed it. */
   attempts: 150,
   /** The least time between 2 writes to node.db, and its share of the main thread's time. */
@@ -31,7 +33,7 @@ export class PendingRecords {
   /** By alarm ID. `until` is monotonic. */
   readonly #paused = new Map<string, { attempts: number; until: number }>()
   /** The message that each unstored alarm has become. */
-  readonly #renamed = new Map<string, string>()
+  readonly #renamed = lru<string, string>(pendingLimits.renamed)
   #isSaved = false
   #hasChanged = false
   #saveAt = Number.NEGATIVE_INFINITY
@@ -60,8 +62,7 @@ export class PendingRecords {
 
   /** The records of an unstored alarm belong to this message's alarm. */
   rename(id: string, messageId: string): void {
-    const [oldest = ''] = this.#renamed.set(id, messageId).keys()
-    if (this.#renamed.size > pendingLimits.renamed) this.#renamed.delete(oldest)
+    this.#renamed.set(id, messageId)
     this.#paused.delete(id)
     this.#hasChanged = true
   }
@@ -105,13 +106,12 @@ export class PendingRecords {
 
   /** The core has stored the batch, except the records of these alarms. */
   settle(unknownIds: readonly string[]): void {
-    const { firstPauseMs, maxPauseMs } = pendingLimits
     const unknown = new Set(unknownIds)
     for (const [id, records] of Map.groupBy(this.#batch, ({ alarm }) => alarm)) {
       const attempts = (this.#paused.get(id)?.attempts ?? 0) + 1
       this.#paused.delete(id)
       if (!unknown.has(id) || attempts > pendingLimits.attempts) continue
-      const pauseMs = this.#renamed.has(id) ? 0 : Math.min(maxPauseMs, firstPauseMs * 2 ** (attempts - 1))
+      const pauseMs = this.#renamed.has(id) ? 0 : backoffMs(pendingLimits.backoff, attempts)
       this.#paused.set(id, { attempts, until: this.#clock.monotonic() + pauseMs })
       this.add(records)
     }

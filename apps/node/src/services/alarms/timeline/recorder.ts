@@ -1,6 +1,8 @@
 /** Collects this process's observations in memory. Its methods run on the delivery path, so they only append. */
+
 import type { RungDevice, TimelineDetails, TimelineKind } from '@holdfast/api/contract/alarm-timeline'
 import type { Clock } from '../../../platform/clock.ts'
+import { lru } from '../../../platform/lru.ts'
 import { spanOf, type TimelineRecord } from '../../../state/alarms/timeline-spans.ts'
 
 const recorderLimits = {
@@ -28,7 +30,7 @@ export class TimelineRecorder {
   #latest: TimelineRecord | undefined
   #lastRingAt = 0
   /** By alarm ID and device, the time of each person's latest ring. */
-  readonly #rung = new Map<string, Partial<Record<RungDevice, Map<number, number>>>>()
+  readonly #rung = lru<string, Partial<Record<RungDevice, Map<number, number>>>>(recorderLimits.alarms)
 
   constructor(clock: Pick<Clock, 'now'>, isOn = true) {
     this.isOn = isOn
@@ -90,8 +92,7 @@ export class TimelineRecorder {
     let devices = this.#rung.get(id)
     if (devices === undefined) {
       devices = {}
-      const [oldest = ''] = this.#rung.set(id, devices).keys()
-      if (this.#rung.size > recorderLimits.alarms) this.#rung.delete(oldest)
+      this.#rung.set(id, devices)
     }
     devices[device] ??= new Map()
     return devices[device]

@@ -16,6 +16,7 @@ import type { Part } from '../../../data/part.ts'
 import type { StateView } from '../../../data/state-view.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { lru } from '../../../platform/lru.ts'
 import { newId, randomToken } from '../../../platform/random.ts'
 import type { IssuedCertificate } from '../../../state/apply/devices.ts'
 import { callerActor } from '../../../state/commands.ts'
@@ -44,7 +45,7 @@ export interface DevicesOptions {
 /** Enrolment: 1 challenge · 2 proof of the device's own key over it · 3 approval by policy or person · 4 certificate. */
 export class DevicesService {
   private readonly o: DevicesOptions
-  private readonly challenges = new Map<string, { nonce: string; expiresAt: number }>()
+  private readonly challenges = lru<string, { nonce: string; expiresAt: number }>(maxChallenges)
 
   constructor(options: DevicesOptions) {
     this.o = options
@@ -52,10 +53,7 @@ export class DevicesService {
 
   async challenge(caller: Caller): Promise<{ nonce: string; expiresAt: number }> {
     const challenge = { nonce: randomToken(24), expiresAt: this.o.clock.now() + challengeMs }
-    this.challenges.delete(caller.sessionId)
     this.challenges.set(caller.sessionId, challenge)
-    const [oldest] = this.challenges.keys()
-    if (this.challenges.size > maxChallenges && oldest !== undefined) this.challenges.delete(oldest)
     return challenge
   }
 

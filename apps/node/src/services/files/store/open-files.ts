@@ -1,4 +1,5 @@
 import type { KeyObject } from 'node:crypto'
+import { lru } from '../../../platform/lru.ts'
 import { SegmentFile } from './segment-file.ts'
 
 /** Uploads that stay open between questions; one that is closed loses what it had begun of a segment. */
@@ -17,20 +18,16 @@ interface Growing {
 /** Opens files by their path. */
 export class OpenFiles {
   readonly #identities: () => KeyObject[]
-  /** By path, the one used last at the end; the same for keys. */
+  /** By path, the one used last at the end. */
   readonly #growing = new Map<string, Growing>()
-  readonly #keys = new Map<string, KeyObject>()
+  readonly #keys = lru<string, KeyObject>(maxKeys)
 
   constructor(identities: () => KeyObject[]) {
     this.#identities = identities
   }
 
   remember(path: string, key: KeyObject): void {
-    this.#keys.delete(path)
     this.#keys.set(path, key)
-    if (this.#keys.size <= maxKeys) return
-    const [oldest] = this.#keys.keys()
-    if (oldest !== undefined) this.#keys.delete(oldest)
   }
 
   /** Reads a file that is whole. @throws what opening it throws, and what the work throws */

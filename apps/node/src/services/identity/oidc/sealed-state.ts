@@ -1,5 +1,6 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Clock } from '../../../platform/clock.ts'
+import { lru } from '../../../platform/lru.ts'
 import { randomToken } from '../../../platform/random.ts'
 import type { FactorKey } from '../factors/factor-key.ts'
 
@@ -14,7 +15,9 @@ export class SealedState<T extends object> {
   readonly #clock: Pick<Clock, 'now'>
   readonly #kind: string
   readonly #lifetimeMs: number
-  readonly #used = new Set<string>()
+  readonly #used = lru<string, true>(maxUsed)
+  /** Kept apart, so that failing attempts cannot push a used value out. */
+  readonly #inUse = new Set<string>()
 
   constructor(
     { key, clock }: { key: Pick<FactorKey, 'seal' | 'unseal'>; clock: Pick<Clock, 'now'> },
@@ -50,16 +53,15 @@ export class SealedState<T extends object> {
 
   /** Runs `action` unless this node has already used the value. A failed action leaves it unused. */
   async useOnce<Result>({ id }: Opened<T>, action: () => Promise<Result>): Promise<Result> {
-    if (this.#used.has(id))
+    if (this.#used.has(id) || this.#inUse.has(id))
       throw new HoldfastError('wrong-code', 'This sign-in was already used. Sign in again.')
-    this.#used.add(id)
+    this.#inUse.add(id)
     try {
       const result = await action()
-      if (this.#used.size > maxUsed) this.#used.delete(this.#used.values().next().value ?? '')
+      this.#used.set(id, true)
       return result
-    } catch (error) {
-      this.#used.delete(id)
-      throw error
+    } finally {
+      this.#inUse.delete(id)
     }
   }
 }

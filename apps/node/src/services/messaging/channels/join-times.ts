@@ -1,5 +1,6 @@
 import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
+import { lru } from '../../../platform/lru.ts'
 
 const maxCachedGroups = 1000
 
@@ -17,7 +18,7 @@ export class JoinTimes {
   readonly #events: Database.Statement<[string, number, number], GroupEvent>
   readonly #head: Database.Statement<[], AuditHead>
   /** By group ID: its members' entry times up to the audit event `seq`, so that each event is read once. */
-  readonly #groups = new Map<string, { seq: number; enteredAt: Map<string, number> }>()
+  readonly #groups = lru<string, { seq: number; enteredAt: Map<string, number> }>(maxCachedGroups)
 
   constructor(db: Database.Database) {
     const memberships = `SELECT personId, groupId, max(addedAt, p.createdAt) FROM (
@@ -57,7 +58,6 @@ export class JoinTimes {
       if (action === 'group.members-removed') enteredAt.delete(personId)
       else if (!enteredAt.has(personId)) enteredAt.set(personId, at)
     }
-    if (this.#groups.size >= maxCachedGroups) this.#groups.clear()
     this.#groups.set(groupId, { seq: headSeq, enteredAt })
     return enteredAt
   }

@@ -9,8 +9,10 @@
  *
  * Every drop is counted by its reason. Nothing here throws or opens a socket.
  */
+
 import { randomBytes } from 'node:crypto'
 import { type Clock, systemClock } from '../../../platform/clock.ts'
+import { lru } from '../../../platform/lru.ts'
 import { RateLimiter } from '../../../trust/rate-limit.ts'
 import {
   type BeaconQuery,
@@ -72,8 +74,8 @@ export class BeaconReceiver {
   readonly #sources: RateLimiter
   readonly #signatures: RateLimiter
   readonly #replay = new ReplayGuard()
-  /** Our last queries' nonces and when they were sent, oldest first. */
-  readonly #nonces = new Map<string, number>()
+  /** Our last queries' nonces and when they were sent. */
+  readonly #nonces = lru<string, number>(NONCES_MAX)
 
   /** @param own public key and start time of this node; a client has none */
   constructor(own?: { key: string; boot: number }, clock: Pick<Clock, 'monotonic'> = systemClock) {
@@ -85,8 +87,6 @@ export class BeaconReceiver {
   /** A query whose answers will be known as such. */
   newQuery(nowMs: number): Buffer {
     const nonce = randomBytes(NONCE_BYTES).toString('base64url')
-    for (const [old, sentAtMs] of this.#nonces)
-      if (nowMs - sentAtMs > NONCE_LIFE_MS || this.#nonces.size >= NONCES_MAX) this.#nonces.delete(old)
     this.#nonces.set(nonce, nowMs)
     return encodeQuery({ nonce })
   }
@@ -117,7 +117,7 @@ export class BeaconReceiver {
   }
 
   #judge(beacon: VerifiedBeacon, nowMs: number): Received {
-    const sentAtMs = this.#nonces.get(beacon.nonce ?? '')
+    const sentAtMs = this.#nonces.peek(beacon.nonce ?? '')
     const answersUs = sentAtMs !== undefined && nowMs - sentAtMs <= NONCE_LIFE_MS
     const freshness = this.#replay.judge(beacon, answersUs, nowMs)
     if (freshness === 'fresh') return { kind: 'beacon', beacon, answersUs }

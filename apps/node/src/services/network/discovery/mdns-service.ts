@@ -1,3 +1,4 @@
+import { lru } from '../../../platform/lru.ts'
 import type { DiscoverySocketError } from './errors.ts'
 import type { InterfaceDecision } from './interfaces.ts'
 import { type MdnsAnnouncement, MdnsLink, type OtherAnnouncement } from './mdns.ts'
@@ -37,7 +38,7 @@ export class MdnsService {
   readonly #options: MdnsServiceOptions
   /** By what makes a link what it is: a changed address or a replaced card needs a new one. */
   readonly #links = new Map<string, Entry>()
-  readonly #told = new Set<string>()
+  readonly #told = lru<string, true>(TOLD_MAX)
   #active = false
   #malformed = 0
   #others: readonly OtherAnnouncement[] = []
@@ -129,8 +130,7 @@ export class MdnsService {
     entry.problem = problem
     // Logged once and not at each attempt: an unplugged cable would otherwise fill the log.
     if (problem === null || this.#told.has(`${key} ${problem}`)) return
-    if (this.#told.size >= TOLD_MAX) this.#told.clear()
-    this.#told.add(`${key} ${problem}`)
+    this.#told.set(`${key} ${problem}`, true)
     this.#options.onProblem(problem)
   }
 }

@@ -1,3 +1,4 @@
+import { lru } from '../../../platform/lru.ts'
 import type { VerifiedBeacon } from './beacon.ts'
 
 /** A beacon older or newer than this by its sender's clock is refused, unless it answers our own nonce. */
@@ -23,7 +24,7 @@ type Memory = { boot: number; seq: number; offsetMs: number; heardAtMs: number }
  * new, and the difference it shows is then allowed for.
  */
 export class ReplayGuard {
-  readonly #memory = new Map<string, Memory>()
+  readonly #memory = lru<string, Memory>(KEYS_MAX)
 
   /** @param answersUs the beacon repeats a nonce that this process has just sent */
   judge(beacon: VerifiedBeacon, answersUs: boolean, nowMs: number): Freshness {
@@ -34,7 +35,7 @@ export class ReplayGuard {
     if (!newer && !answersUs) return 'replayed'
     const offsetMs = beacon.at - nowMs
     if (!answersUs && Math.abs(offsetMs - (known?.offsetMs ?? 0)) > CLOCK_TOLERANCE_MS) return 'stale'
-    this.#remember(beacon.keyFingerprint, {
+    this.#memory.set(beacon.keyFingerprint, {
       boot: beacon.boot,
       seq: beacon.seq,
       offsetMs: answersUs ? offsetMs : (known?.offsetMs ?? 0),
@@ -44,14 +45,7 @@ export class ReplayGuard {
   }
 
   #recall(key: string, nowMs: number): Memory | undefined {
-    const known = this.#memory.get(key)
+    const known = this.#memory.peek(key)
     return known && nowMs - known.heardAtMs <= MEMORY_MS ? known : undefined
-  }
-
-  /** Newest last, so that the first entry is always the one to forget. */
-  #remember(key: string, memory: Memory): void {
-    this.#memory.delete(key)
-    if (this.#memory.size >= KEYS_MAX) this.#memory.delete(this.#memory.keys().next().value ?? '')
-    this.#memory.set(key, memory)
   }
 }

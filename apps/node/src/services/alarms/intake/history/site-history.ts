@@ -1,4 +1,5 @@
 import type { Clock } from '../../../../platform/clock.ts'
+import { lru } from '../../../../platform/lru.ts'
 import { hashOf, type Received } from '../alarm.ts'
 import {
   type Entry,
@@ -18,15 +19,15 @@ import {
  */
 export class SiteHistory implements History {
   readonly #clock: Pick<Clock, 'monotonic'>
-  /** By stream, the latest messages; both oldest first. Their times are monotonic. */
-  readonly #streams = new Map<string, Entry[]>()
+  /** By stream, the latest messages, oldest first. Their times are monotonic. */
+  readonly #streams = lru<string, Entry[]>(historyLimits.streams)
 
   constructor({ clock }: { clock: Pick<Clock, 'monotonic'> }) {
     this.#clock = clock
   }
 
   lookUp(alarm: Received, channel: string): Lookup {
-    const posted = this.#streams.get(streamOf(alarm, channel)) ?? []
+    const posted = this.#streams.peek(streamOf(alarm, channel)) ?? []
     const isOther = isOtherDevice(alarm)
     const latest = posted.findLast((each) => !isOther(each))
     const isRepeat = latest && isRepeatOf(alarm, latest, this.#clock.monotonic() - latest.at)
@@ -41,9 +42,6 @@ export class SiteHistory implements History {
     const stream = streamOf(alarm, channel)
     const posted = this.#streams.get(stream) ?? []
     const latest = { ...originOf(alarm), id, seq, at: this.#clock.monotonic() }
-    this.#streams.delete(stream)
     this.#streams.set(stream, [...posted, latest].slice(-historyLimits.messages))
-    const [oldest] = this.#streams.keys()
-    if (this.#streams.size > historyLimits.streams && oldest !== undefined) this.#streams.delete(oldest)
   }
 }

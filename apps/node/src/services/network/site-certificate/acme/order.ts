@@ -7,6 +7,7 @@
  *
  * The library's own polling and retries cannot be aborted, so they are not used.
  */
+
 import { Agent } from 'node:https'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { AcmeConfig } from '@holdfast/api/contract/certificate'
@@ -14,6 +15,7 @@ import { TextError } from '@holdfast/api/contract/errors'
 import { msg } from '@holdfast/api/contract/node-text'
 import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Client, Order } from 'acme-client'
+import { backoffMs } from '../../../../platform/jobs/backoff.ts'
 import { loadX509 } from '../../../../trust/ca.ts'
 import { quote } from '../../../../trust/certificate-problem.ts'
 import { tlsClientOptions } from '../../../../trust/tls-client.ts'
@@ -140,7 +142,7 @@ async function waitFor(status: 'ready' | 'valid', session: Session, first: Order
   let order = first
   for (let poll = 0; order.status !== status; poll++) {
     if (order.status === 'invalid') throw new TextError(await failureOf(client, order))
-    const ownMs = Math.min(firstPollMs * 2 ** poll, maxPollMs)
+    const ownMs = backoffMs({ firstMs: firstPollMs, maxMs: maxPollMs }, poll + 1)
     await sleep(Math.max(ownMs, Math.min(session.retryAfterMs, maxPollRetryAfterMs)), undefined, { signal })
     order = await client.getOrder(order).catch((error) => {
       // Abandoning the order would have the CA issue a second certificate.
