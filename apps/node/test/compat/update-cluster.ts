@@ -66,7 +66,7 @@ async function update(version: string, scenario: Scenario): Promise<ClusterRepor
     await eventually('the replay of the log', async () => Math.min(...indexes()) >= complete.appliedIndex)
   else
     await eventually('the wait for the third member', async () =>
-      behind.every(({ log }) => log.includes(`read-only until ${complete.name} has started`)),
+      behind.every(({ log }) => log.includes('has started with the new version')),
     )
   const indexesWithoutThird = indexes()
   await start(complete)
