@@ -9,7 +9,7 @@ test('an owner invites an edge node for some channels, and takes it back', async
   node,
 }) => {
   await signIn(context, node)
-  await page.goto(`${node.url}/cluster`)
+  await page.goto(`${node.url}/nodes`)
   await page.getByRole('button', { name: 'Add node or site' }).click()
   await page.getByRole('menuitem', { name: 'Invite an edge node' }).click()
   const dialog = page.getByRole('dialog')
@@ -52,7 +52,7 @@ test('an owner says since when an edge node was lost, and takes it back', async 
   const dataDir = test.info().outputPath('dock')
   await runHoldfast(['edge', 'join', code, '--data', dataDir, '--node', 'dock'])
   await signIn(context, node)
-  await page.goto(`${node.url}/cluster`)
+  await page.goto(`${node.url}/nodes`)
   const row = page.getByRole('grid', { name: 'Nodes', exact: true }).getByRole('row', { name: /dock/ })
   await row.getByRole('button', { name: 'Actions', exact: true }).click()
   await page.getByRole('menuitem', { name: 'Remove…' }).click()

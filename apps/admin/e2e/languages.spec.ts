@@ -35,7 +35,6 @@ test('a German browser signs in and chats in German, and can switch to English',
     await expect(page.getByText(/außerhalb.*: Stellv\. Schichtleiter\./).first()).toBeVisible()
     await asOwner(node, (call) => call('people.update', { id, displayName: 'Ida Berg' }))
     await expect(page.getByText(/außerhalb.*: Ida Berg\./).first()).toBeVisible()
-    expect(await page.evaluate(() => globalThis.holdfastParts?.frozen)).toBeUndefined()
   })
 
   await page.getByRole('button', { name: 'Kontomenü für Ana Keller' }).click()

@@ -12,13 +12,13 @@ async function enter(page: Page, name: string, password: string) {
   await page.getByRole('button', { name: 'Sign in', exact: true }).click()
 }
 
-test('signing in leads back to the page that was asked for, also if it has moved', async ({ page, node }) => {
-  await page.goto(`${node.url}/settings?tab=account#sessions`)
-  await expect(page).toHaveURL(/\/login\?next=%2Fsettings%3Ftab%3Daccount%23sessions$/)
+test('signing in leads back to the page that was asked for', async ({ page, node }) => {
+  await page.goto(`${node.url}/account?from=mail#sessions`)
+  await expect(page).toHaveURL(/\/login\?next=%2Faccount%3Ffrom%3Dmail%23sessions$/)
   await expect(page.getByText('North Harbour · server-room-1')).toBeVisible()
   await expectAccessible(page)
   await enter(page, owner.name, owner.password)
-  await expect(page).toHaveURL(`${node.url}/account#sessions`)
+  await expect(page).toHaveURL(`${node.url}/account?from=mail#sessions`)
   await expect(page.getByRole('heading', { name: 'My account', level: 1 })).toBeVisible()
 })
 

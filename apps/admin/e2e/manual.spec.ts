@@ -1,6 +1,6 @@
 import { expect, test } from './fixtures.ts'
 
-test('a node serves its manual without a sign-in, with search and redirects', async ({ page, node }) => {
+test('a node serves its manual without a sign-in, with search', async ({ page, node }) => {
   await page.goto(`${node.url}/login`)
   await page.goto(node.url + (await page.getByRole('link', { name: 'Manual' }).getAttribute('href')))
   await expect(page).toHaveTitle(/Holdfast \d+\.\d+\.\d+ manual/)
@@ -14,9 +14,4 @@ test('a node serves its manual without a sign-in, with search and redirects', as
   await expect(page).toHaveURL(`${node.url}/manual/operating/equipment#connect-a-ups-by-syslog`)
   await page.reload()
   await expect(page.getByRole('heading', { name: /Connect a UPS by syslog/ })).toBeInViewport()
-
-  await page.goto(`${node.url}/manual/using/alarm-report`)
-  await expect(page).toHaveURL(`${node.url}/manual/using/alarm-list#report`)
-  await page.goto(`${node.url}/manual/using/people.html#write-to-several-people`)
-  await expect(page.getByRole('heading', { name: /Write to several people/ })).toBeInViewport()
 })

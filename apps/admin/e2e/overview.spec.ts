@@ -54,9 +54,6 @@ test('the status board shows a missing backup, a stopped node and an overdue ala
 
   await tile('Last backup').getByRole('link').click()
   await expect(page.getByRole('heading', { name: 'Backups', level: 1 })).toBeVisible()
-  // The address of 0.2.0 still works.
-  await page.goto(`${node.url}/settings?tab=updates`)
-  await expect(page.getByRole('heading', { name: 'Updates', level: 1 })).toBeVisible()
 })
 
 test('a node that is away names the others, which have the same page @full', { tag: '@cold' }, async ({

@@ -75,19 +75,6 @@ test.describe('navigation', () => {
     await expect(page).toHaveURL(/\/messages$/)
   })
 
-  test('an address of an earlier release leads to the same content', async ({ page, context, node }) => {
-    await signIn(context, node)
-    for (const [old, current, heading] of [
-      ['/directory?from=mail#top', '/settings?tab=directory&from=mail#top', 'Directory'],
-      ['/stored-files', '/channels?tab=files', 'Channels'],
-      ['/settings?tab=clock', '/nodes?tab=time', 'Clock'],
-    ] as const) {
-      await page.goto(node.url + old)
-      await expect(page.getByRole('heading', { name: heading, exact: true })).toBeVisible()
-      await expect(page).toHaveURL(node.url + current)
-    }
-  })
-
   test('an address without a page says so', async ({ page, node }) => {
     const answer = await page.goto(`${node.url}/no/such/page`)
     expect(answer?.status()).toBe(404)

@@ -28,8 +28,8 @@ test.each([
 ])('refuses %j', (path) => expect(isOwnPath(path)).toBe(false))
 
 test('the login carries the page that was asked for, except the start page', () => {
-  expect(paths.login({ next: '/settings?tab=account', reason: 'session-ended' })).toBe(
-    '/login?next=%2Fsettings%3Ftab%3Daccount&reason=session-ended',
+  expect(paths.login({ next: '/settings?tab=sign-in', reason: 'session-ended' })).toBe(
+    '/login?next=%2Fsettings%3Ftab%3Dsign-in&reason=session-ended',
   )
   expect(paths.login({ next: '/' })).toBe('/login')
   expect(paths.people('p_0&x=1')).toBe('/people?id=p_0%26x%3D1')

@@ -1,9 +1,8 @@
 /** Compiles each translation into generated/locales/LANGUAGE.PART.HASH.js. The UI build runs this file first. */
 
 import { createHash } from 'node:crypto'
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Sentences } from '@holdfast/api/client/translation/frozen-sentences'
 import type { CatalogType } from '@lingui/conf'
 import type { Messages } from '@lingui/core'
 import { compileMessageOrThrow } from '@lingui/message-utils/compileMessage'
@@ -29,9 +28,6 @@ export const nodeMessages = (translated: CatalogType): Messages =>
     ),
   )
 
-export const frozenSentences = (language: Translation): Sentences =>
-  JSON.parse(readFileSync(join(import.meta.dirname, `frozen/${language}.json`), 'utf8'))
-
 /**
  * Only `chat` blocks the chat's start. It also sets `lang` and `dir`, so a page whose catalogue fails to load stays English and left
  * to right.
@@ -53,7 +49,6 @@ export function catalogueScripts(language: Translation, translated: CatalogType,
     chat: `self.holdfastCatalogue=${JSON.stringify(chat)};Object.assign(document.documentElement,${attributes})\n`,
     console: partScript('console', rest),
     node: partScript('node', nodeMessages(translated)),
-    frozen: partScript('frozen', frozenSentences(language)),
   }
 }
 
@@ -74,11 +69,9 @@ if (import.meta.main) {
     }
     // The node reads these for its pagers.
     writeFileSync(join(folder, `locales/${language}.node.json`), JSON.stringify(nodeMessages(translated)))
-    writeFileSync(join(folder, `locales/${language}.frozen.json`), JSON.stringify(frozenSentences(language)))
     index[language] = {
       src: write('chat'),
       node: write('node'),
-      frozen: write('frozen'),
       ...(languages[language].scope === 'all' && { console: write('console') }),
       isReviewed: !Object.values(translated).some(isMachineMade),
     }

@@ -3,7 +3,6 @@ import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { build } from 'vitepress'
 import { pages, repositoryRoot, sections, targetOf, titleOf } from './pages.ts'
-import { redirectPage, redirects } from './redirects.ts'
 
 const staged = join(import.meta.dirname, 'generated')
 const { version }: { version: string } = JSON.parse(
@@ -22,8 +21,3 @@ const sidebar = sections().map(({ title, sources }) => ({
 }))
 writeFileSync(join(staged, 'site.json'), JSON.stringify({ version, sidebar }))
 await build(import.meta.dirname)
-for (const [page, target] of Object.entries(redirects)) {
-  const path = join(import.meta.dirname, 'dist', `${page}.html`)
-  mkdirSync(dirname(path), { recursive: true })
-  writeFileSync(path, redirectPage(target))
-}

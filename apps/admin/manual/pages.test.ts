@@ -4,7 +4,6 @@ import { expect, test } from 'vitest'
 import { alertTable } from '../lib/help.ts'
 import { anchorOf } from './anchor.ts'
 import { pages, repositoryRoot, targetOf } from './pages.ts'
-import { redirects } from './redirects.ts'
 
 const manual = pages()
 
@@ -41,15 +40,4 @@ test('every help link of the UI leads to a page and heading that exist', () => {
     .map(([, target = '']) => target)
   expect(targets).toEqual(expect.arrayContaining([alertTable, 'operating/update-containers']))
   expect(targets.filter(isBroken)).toEqual([])
-})
-
-test('every page of a released manual exists or redirects to a page and heading that exist', () => {
-  const released = readFileSync(join(import.meta.dirname, 'released-pages.txt'), 'utf8').match(/.+/g) ?? []
-  expect(released.length).toBeGreaterThan(40)
-  expect(released.filter((page) => isBroken(page) && !(page in redirects))).toEqual([])
-  expect(Object.values(redirects).filter(isBroken)).toEqual([])
-})
-
-test('no redirect replaces a page that exists', () => {
-  expect(Object.keys(redirects).filter((page) => manual.has(`${page}.md`))).toEqual([])
 })

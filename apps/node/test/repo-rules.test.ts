@@ -82,16 +82,7 @@ const serviceOf = (path: string) =>
 const importedNodeFiles = (file: SourceFile) =>
   file.imports.flatMap(({ path }) => (path?.startsWith(nodeSource) ? [path] : []))
 
-/** Import paths of earlier releases, which `exports` in the API's package.json maps to this folder. */
-const isCompat = (path: string) => dirname(path) === 'packages/api/src/compat'
-
 describe('who may import whom', () => {
-  it('the import paths of earlier releases are for other programs only', () => {
-    const usesCompat = (each: Import) => isCompat(each.path ?? apiFile(each.specifier) ?? '')
-    const found = files.filter((file) => !isForTests(file.path) && file.imports.some(usesCompat))
-    expect(found.map(({ path }) => path)).toEqual([])
-  })
-
   it('the admin UI imports the API only, and of its router only the types', () => {
     const found = breaches('apps/admin', (each, file) => {
       // Specs start real nodes as the node's tests do, and check names and types against the API.
@@ -288,7 +279,7 @@ describe('how files look', () => {
 
   it('no file only passes on what others export, except the entry of a package', () => {
     const isEntry = (path: string) =>
-      isCompat(path) || (dirname(dirname(path)).startsWith('packages/') && basename(path) === 'index.ts')
+      dirname(dirname(path)).startsWith('packages/') && basename(path) === 'index.ts'
     const reExport = /^export\s+(?:type\s+)?(?:\*|\{[^}]*\})[^;]*?from\s+'[^']+'$/gm
     const barrels = files
       .filter((file) => !isEntry(file.path) && file.path.endsWith('.ts'))

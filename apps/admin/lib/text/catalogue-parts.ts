@@ -5,7 +5,7 @@ const requested = new Set<string>()
 const listeners = new Set<() => void>()
 
 /** A failed load is repeated at the next call. */
-export function loadPart(part: 'console' | 'node' | 'frozen'): void {
+export function loadPart(part: 'console' | 'node'): void {
   const src = language === 'en' ? undefined : globalThis.holdfastLanguages?.index[language][part]
   if (src === undefined || requested.has(part) || globalThis.holdfastParts?.[part]) return
   requested.add(part)

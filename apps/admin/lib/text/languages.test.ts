@@ -16,7 +16,6 @@ const index = Object.fromEntries(
     {
       src: code,
       node: 'node',
-      frozen: 'frozen',
       ...(code === 'de' && { console: 'console' }),
       isReviewed: false,
     },

@@ -31,7 +31,7 @@ export const chatPaths = /^\/(login|terminal|messages|account)\/?$/
 export type CatalogueIndex = Record<
   Translation,
   /** The addresses of the chat's part and of the other parts. */
-  { src: string; console?: string; node?: string; frozen?: string; isReviewed: boolean }
+  { src: string; console?: string; node?: string; isReviewed: boolean }
 >
 
 export interface Catalogue {
@@ -48,9 +48,7 @@ declare global {
   /** Set by a script below /locales/. Undefined in English, and when that script failed to load. */
   var holdfastCatalogue: Catalogue | undefined
   /** The other parts, once their scripts have run. */
-  var holdfastParts:
-    | { console?: Omit<Catalogue, 'language'>; node?: Messages; frozen?: Record<string, string> }
-    | undefined
+  var holdfastParts: { console?: Omit<Catalogue, 'language'>; node?: Messages } | undefined
 }
 
 /** A language that version 0.3.0 stored for the whole browser. It counts as the browser's language until the dialog is saved. */

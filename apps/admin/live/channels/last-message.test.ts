@@ -36,9 +36,9 @@ test('regression: the preview of a live Markdown message or edit has no markers'
 })
 
 test('regression: a live notice can be translated, until it is edited or deleted', () => {
-  const source = { id: 'added-7-2', from: 'ben', body: 'Joined by the role Owner; reads from here on.' }
-  const noticed = withLast(channel, [{ ...entry(5, 'text', ''), ...source }])
-  expect(noticed.last?.source).toEqual(source)
+  const nodeText = { id: 'The disk is full.' }
+  const noticed = withLast(channel, [{ ...entry(5, 'text', nodeText.id), data: { nodeText } }])
+  expect(noticed.last?.nodeText).toEqual(nodeText)
   for (const change of [entry(6, 'delete', '', 5), entry(6, 'edit', 'Hello', 5)])
-    expect(withLast(noticed, [change]).last).not.toHaveProperty('source')
+    expect(withLast(noticed, [change]).last).not.toHaveProperty('nodeText')
 })

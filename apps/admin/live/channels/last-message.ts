@@ -1,18 +1,17 @@
 /** Keeps a channel's last message, which the node sends in `ready`, up to date. */
 
 import { needsParser } from '@holdfast/api/client/markdown/tree'
-import { previewSource } from '@holdfast/api/client/translation/frozen-entries'
 import type { ChannelState, Entry, LastMessage } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { previewNodeText, previewText } from '@holdfast/api/contract/preview-text'
 
 /** Markdown keeps its lines and closing markers: the channel's row parses it, because the parser loads on demand. */
-const previewOf = (entry: Entry): Pick<LastMessage, 'text' | 'format' | 'nodeText' | 'source'> =>
+const previewOf = (entry: Entry): Pick<LastMessage, 'text' | 'format' | 'nodeText'> =>
   needsParser(entry)
     ? { text: entry.body.slice(0, limits.previewSourceCharacters).toWellFormed(), format: 'markdown' }
     : {
         text: previewText(entry.body),
-        ...(entry.data?.nodeText ? previewNodeText(entry.data.nodeText) : previewSource(entry)),
+        ...(entry.data?.nodeText && previewNodeText(entry.data.nodeText)),
       }
 
 function after(last: LastMessage | undefined, entry: Entry): LastMessage | undefined {

@@ -16,7 +16,6 @@ import { useSignOut } from '../../features/identity/sign-out/use-sign-out.ts'
 import { InboxDrawer } from '../../features/messaging/notices/inbox-drawer.tsx'
 import { useInbox } from '../../features/messaging/notices/use-inbox.ts'
 import { useRouter } from '../../lib/failover/use-router.ts'
-import { currentAddressOf } from '../../lib/navigation/moved-addresses.ts'
 import { usePageQuery } from '../../lib/navigation/page-query.ts'
 import { paths } from '../../lib/paths.ts'
 import { roleTitles } from '../../lib/text/role-titles.ts'
@@ -75,7 +74,7 @@ export function ConsoleFrame({ children }: { children?: ReactNode }) {
   const action = actionOfPage(page + search)
   const isGated = deviceMissing || factorDue?.isOver === true
   const redirectsHome = page === paths.overview() && !isGated && action !== null && !may(action)
-  const redirect = redirectsHome ? homeOf(role) : currentAddressOf(page, search, window.location.hash)
+  const redirect = redirectsHome ? homeOf(role) : null
   useEffect(() => {
     if (redirect !== null) router.replace(redirect)
   }, [redirect, router])

@@ -113,7 +113,7 @@ const shortName = (name: string): string => /^(?:\S+\.\s+)?[^\s,]+/u.exec(name)?
 function Preview({ id, last, peerId }: { id: string; last: LastMessage; peerId: string | undefined }) {
   const me = useLive((state) => state.me?.id)
   const author = useAuthorOf()(last.from)
-  const plain = usePlainText(last.source ?? { body: last.text, data: last.format && { format: last.format } })
+  const plain = usePlainText({ body: last.text, data: last.format && { format: last.format } })
   const text = useNodeText(last.nodeText ?? plain)
   // Equipment often differs only in its last word.
   const isPerson = usePerson(last.from)?.kind === 'person'

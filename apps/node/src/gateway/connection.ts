@@ -1,6 +1,5 @@
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
-import { codeForFirstRelease } from '@holdfast/api/contract/old-clients'
 import type { Role } from '@holdfast/api/contract/policy'
 import type { WebSocket } from 'ws'
 import { takeUpTo } from '../platform/socket-payload.ts'
@@ -44,8 +43,6 @@ export class Connection {
   sessionId = ''
   deviceId: string | null = null
   client = ''
-  /** The client is of version 0.1, and gets only the error codes that it knows. */
-  isFirstRelease = false
   /** The kinds of entry that the client knows. */
   kinds: readonly string[] = []
   /** The IDs of the person's groups, as the client knows them. */
@@ -114,12 +111,7 @@ export class Connection {
   }
 
   send(frame: ServerFrame): void {
-    this.sendText(this.encode(frame))
-  }
-
-  encode(frame: ServerFrame): string {
-    const isSubstituted = this.isFirstRelease && frame.t === 'error'
-    return JSON.stringify(isSubstituted ? { ...frame, code: codeForFirstRelease(frame.code) } : frame)
+    this.sendText(JSON.stringify(frame))
   }
 
   sendText(text: string): void {

@@ -38,7 +38,7 @@ export class Replies {
       ...(id !== undefined && { id }),
       ...(retryAfterMs !== null && { retryAfterMs }),
     }
-    this.push(connection, connection.encode(frame))
+    this.push(connection, JSON.stringify(frame))
   }
 
   flush(): void {

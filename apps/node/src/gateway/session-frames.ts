@@ -1,6 +1,5 @@
 import { type ErrorCode, errorFrame, HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
-import { isFirstReleaseAgent } from '@holdfast/api/contract/old-clients'
 import type { Standing } from '../data/standing.ts'
 import { homeLine } from '../data/standing.ts'
 import type { Clock } from '../platform/clock.ts'
@@ -50,7 +49,6 @@ export class SessionFrames {
       const { nonce } = connection
       if (nonce === '') throw new HoldfastError('conflict', 'Send only one auth frame at a time.')
       connection.nonce = ''
-      connection.isFirstRelease = isFirstReleaseAgent(connection.meta.userAgent)
       const token = frame.token ?? connection.meta.cookieToken
       if (token === null)
         throw new HoldfastError('unauthenticated', 'Sign in first: the auth frame has no token.')

@@ -124,12 +124,11 @@ test('backup key create re-authenticates with a password file', async () => {
   expect(readFileSync(key, 'utf8')).toContain(recipient.trim())
 })
 
-test.each([
-  ['holdfast-cli/0.1.0', 'forbidden'],
-  ['holdfast-cli/0.2.0', 'proof-needed'],
-  ['curl/8', 'proof-needed'],
-])('%s is refused with the code %s and the reason', async (userAgent, code) => {
-  using fetch = createNodeFetch({ ca: shared.node.ca, userAgent })
+test('a session that has not re-authenticated is refused with the code proof-needed and the reason', async () => {
+  using fetch = createNodeFetch({ ca: shared.node.ca })
   const adding = plain(tokens.neverProven, { fetch }).people.add.mutate({ name: 'ida', role: 'operator' })
-  await expect(adding).rejects.toMatchObject({ code, message: expect.stringContaining('Sign in again') })
+  await expect(adding).rejects.toMatchObject({
+    code: 'proof-needed',
+    message: expect.stringContaining('Sign in again'),
+  })
 })

@@ -92,17 +92,12 @@ test('a WebSocket client of 0.1 gets a final code that it knows when a second fa
     'the end of the grace period',
     async () => (await api.auth.me.query()).factorDue?.isOver || null,
   )
-  for (const [userAgent, code] of [
-    ['holdfast-cli/0.1.0', 'forbidden'],
-    ['holdfast-cli/0.2.0', 'factor-required'],
-  ] as const) {
-    const client = connectNode({ urls: [node.url], ca: node.ca, token, userAgent })
-    await expect(client.live()).rejects.toMatchObject({
-      code,
-      message: expect.stringContaining('holdfast factor add'),
-    })
-    client.close()
-  }
+  const client = connectNode({ urls: [node.url], ca: node.ca, token })
+  await expect(client.live()).rejects.toMatchObject({
+    code: 'factor-required',
+    message: expect.stringContaining('holdfast factor add'),
+  })
+  client.close()
 })
 
 test('a local scraper without the token raises an alert, and one with it clears the alert', async () => {

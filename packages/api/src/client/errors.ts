@@ -74,6 +74,3 @@ export function isFinal(code: ErrorCode): boolean {
   ]
   return final.includes(code)
 }
-
-/** @deprecated Import it from `contract/errors`. */
-export { isTransient }

@@ -39,6 +39,3 @@ export async function createKeyFile(path: string): Promise<DeviceKey> {
   await writePrivateFile(path, `${JSON.stringify(await exportPrivateJwk(pair))}\n`)
   return deviceKeyOf(pair)
 }
-
-/** @deprecated Import it from `client/private-file`. */
-export { writePrivateFile }

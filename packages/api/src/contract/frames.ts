@@ -169,8 +169,6 @@ export interface LastMessage {
   text: string
   /** The whole text as an ID with values, if a node wrote it and it is short. */
   nodeText?: NodeText
-  /** Only of a message without `nodeText` that a node may have written: its client ID, sender and first whole lines, from which a client translates `text`. */
-  source?: { id: string; from: string; body: string }
   /** Never sent by a node. A client sets it while `text` holds the unparsed Markdown of a later entry. */
   format?: 'markdown'
 }

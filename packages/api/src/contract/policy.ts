@@ -7,7 +7,7 @@ import { importPolicy } from './import-policy.ts'
 import { ldapPolicy } from './ldap-policy.ts'
 import { ldapSyncPolicy } from './ldap-sync-policy.ts'
 import { oidcPolicy } from './oidc-policy.ts'
-import { allButMembers, type Input, type Role, type Rule, roles, staff, talkers } from './policy-rule.ts'
+import { allButMembers, type Input, type Role, type Rule, staff, talkers } from './policy-rule.ts'
 import { systemPolicy } from './system-policy.ts'
 import { updatePolicy } from './update-policy.ts'
 
@@ -513,9 +513,3 @@ export const maySpeakForServices = (actor: Role): boolean => guardedRoles.has(ac
 
 /** Whether a person whom `actor` adds may keep the first password. Otherwise only the person knows it in the end. */
 export const mayLeaveFirstPassword = (actor: Role): boolean => actor === 'owner'
-
-/** @deprecated Use `roles`. */
-export const everyRole = roles
-
-/** @deprecated Use `mayDecideDeviceOf`. */
-export const mayRevokeDeviceOf = mayDecideDeviceOf

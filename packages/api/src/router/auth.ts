@@ -71,6 +71,3 @@ export const auth = router({
     .input(idInput)
     .mutation(({ ctx, input }) => ctx.services.auth.endSession(input, ctx.caller)),
 })
-
-/** @deprecated Import it from `router/setup`. */
-export { setup } from './setup.ts'

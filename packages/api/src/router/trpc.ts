@@ -3,7 +3,6 @@ import { goesOnDespite, refusalOf } from '../contract/access.ts'
 import type { SignedIn } from '../contract/auth.ts'
 import type { Caller, Origin } from '../contract/calls.ts'
 import { type ErrorCode, errorStatus, HoldfastError } from '../contract/errors.ts'
-import { codeForFirstRelease, isFirstReleaseAgent } from '../contract/old-clients.ts'
 import type { Action } from '../contract/policy.ts'
 import { dependsOnInput } from '../contract/results.ts'
 import type { Services } from '../contract/services.ts'
@@ -72,15 +71,22 @@ export function toHoldfastError(error: TRPCError, httpStatus: number): HoldfastE
 const t = initTRPC.context<Context>().create({
   // Subscriptions go over the WebSocket, which looks at its session again and again; a stream over HTTP would not.
   sse: { enabled: false },
-  errorFormatter({ shape, error, ctx }) {
+  errorFormatter({ shape, error }) {
     const { code, message, text, retryAfterMs } = toHoldfastError(error, shape.data.httpStatus)
     const { code: status, httpStatus, path } = shape.data
-    const holdfast = isFirstReleaseAgent(ctx?.origin.userAgent ?? '') ? codeForFirstRelease(code) : code
     const expiry = error.cause instanceof SessionEndedError && { cutoffs: error.cause.cutoffs }
     return {
       ...shape,
       message,
-      data: { code: status, httpStatus, path, holdfast, retryAfterMs, ...expiry, ...(text && { text }) },
+      data: {
+        code: status,
+        httpStatus,
+        path,
+        holdfast: code,
+        retryAfterMs,
+        ...expiry,
+        ...(text && { text }),
+      },
     }
   },
 })

@@ -25,11 +25,9 @@ const messageLines = 3
 /** An older message is shown with its date. */
 const recentMs = 12 * 3600_000
 
-const withId = (message: UrgentMessage) => ({ ...message, id: message.key.slice(message.from.length + 1) })
-
 /** Plain text, in the user's language if the node wrote it. */
 export function useItemText(item: AlarmItem | MessageItem): string {
-  const plain = usePlainText(item.kind === 'message' ? withId(item.message) : { body: '' })
+  const plain = usePlainText(item.kind === 'message' ? item.message : { body: '' })
   const alarmText = useEntryText(
     item.kind === 'alarm' ? item.alarm.text : '',
     item.kind === 'alarm' ? item.alarm : {},
@@ -74,7 +72,7 @@ export function MessageContent({ message, count }: { message: UrgentMessage; cou
   const now = useNow()
   const title = channel === undefined ? '' : channelTitle(channel)
   const isDirect = channel?.kind === 'direct'
-  const text = usePlainText(withId(message))
+  const text = usePlainText(message)
   const shown = shorten(text, shortCharacters, messageLines)
   return (
     <>

@@ -1,5 +1,4 @@
 'use client'
-import { mayBeServerWritten } from '@holdfast/api/client/translation/frozen-entries'
 import type { SearchHit } from '@holdfast/api/contract/messages'
 import { localTimeZone } from '@holdfast/api/contract/time-zone'
 import { ph, plural, t } from '@lingui/core/macro'
@@ -99,7 +98,7 @@ function Hit({ hit }: { hit: SearchHit }) {
   const address = usePageQuery()
   const channel = useLive((state) => state.channels.get(hit.channel))
   const title = channel ? channelTitle(channel) : hit.channelTitle
-  const english = hit.data?.nodeText || mayBeServerWritten(hit) ? hit.body : ''
+  const english = hit.data?.nodeText ? hit.body : ''
   const translation = useEntryText(english, hit)
   const snippet = translation === english ? hit.snippet : translatedSnippet(hit.snippet, translation)
   return (

@@ -1,6 +1,6 @@
 'use client'
 import type { MessageRef } from '@holdfast/api/client/queued'
-import type { TextOrigin } from '@holdfast/api/client/translation/frozen-entries'
+import type { WithNodeTexts } from '@holdfast/api/client/translation/render'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { t } from '@lingui/core/macro'
 import css from '../../../components/chat/messages.module.css'
@@ -9,7 +9,7 @@ import { usePlainText } from '../rich-text/use-tree.ts'
 import { useIsThreadRoot } from './thread-links.tsx'
 import { useReferencedMessage } from './use-referenced-message.ts'
 
-interface Quoted extends TextOrigin {
+interface Quoted extends WithNodeTexts {
   author: string
   text: string
   data?: MessageData | undefined

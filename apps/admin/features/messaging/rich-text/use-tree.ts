@@ -1,6 +1,6 @@
 'use client'
 import { type MessageText, needsParser, type TextNode } from '@holdfast/api/client/markdown/tree'
-import type { TextOrigin } from '@holdfast/api/client/translation/frozen-entries'
+import type { WithNodeTexts } from '@holdfast/api/client/translation/render'
 import { useEffect, useState } from 'react'
 import { useEntryText } from '../../../live/use-entry-text.ts'
 
@@ -30,8 +30,8 @@ function useParser(message: MessageText): { parser: Parser | undefined; isLoadin
 export const useTree = (message: MessageText): readonly TextNode[] =>
   useParser(message).parser?.messageTree(message) ?? [message.body]
 
-/** A message's text without Markdown markers, for quotes and previews. With its `id` and `from`, the node's own text is translated. */
-export const usePlainText = (message: MessageText & TextOrigin): string =>
+/** A message's text without Markdown markers, for quotes and previews. The node's own text is translated. */
+export const usePlainText = (message: MessageText & WithNodeTexts): string =>
   useEntryText(useParser(message).parser?.messagePlainText(message) ?? message.body, message)
 
 /** The plain text for a live region. Null while the parser loads, because a screen reader would read both versions. */

@@ -8,7 +8,6 @@ test.each([
   ['fr', 86_400_000, '1 j'],
   ['en', 300_000, '5m'],
 ])('regression: in %s, a deadline of %d ms is "%s"', (language, ms, text) => {
-  const say =
-    language === 'en' ? english : createSay(language, { messages: {}, frozen: () => ({}) }, () => undefined)
+  const say = language === 'en' ? english : createSay(language, {}, () => undefined)
   expect(say(deadlineValue(ms)).replace(/\s/, ' ')).toBe(text)
 })

@@ -2,49 +2,22 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import {
-  type Sentences,
-  sentenceTranslator,
-  type Translate,
-} from '@holdfast/api/client/translation/frozen-sentences'
 import { createRenderer, type Render, type RendererOptions } from '@holdfast/api/client/translation/render'
-import { inEnglish, type TextValue } from '@holdfast/api/contract/node-text'
+import { inEnglish } from '@holdfast/api/contract/node-text'
 import type Database from 'better-sqlite3'
 import type { Logger } from '../../../platform/logger.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { accountLanguages } from '../../../state/preferences.ts'
 
 /** Renders the node's texts in 1 language. */
-export interface Say extends Render {
-  /** For entries without an ID and values. */
-  translateFrozen: Translate
-}
+export type Say = Render
 
 type Messages = RendererOptions['messages']
 
-export interface Catalogues {
-  messages: Messages
-  frozen(): Sentences
-}
+export const createSay = (language: string, messages: Messages, nameOf: RendererOptions['nameOf']): Say =>
+  createRenderer({ locale: language, messages, nameOf, isLocalTime: false })
 
-export function createSay(
-  language: string,
-  { messages, frozen }: Catalogues,
-  nameOf: RendererOptions['nameOf'],
-): Say {
-  let translate: Translate | undefined
-  const translateFrozen: Translate = (text) => {
-    translate ??= sentenceTranslator(frozen())
-    return translate(text)
-  }
-  return Object.assign(createRenderer({ locale: language, messages, nameOf, isLocalTime: false }), {
-    translateFrozen,
-  })
-}
-
-export const english: Say = Object.assign((text: TextValue) => inEnglish(text), {
-  translateFrozen: () => null,
-})
+export const english: Say = (text) => inEnglish(text)
 
 /** Keeps 1 rendering of an object for each language. */
 export class Renderings<Source extends object, Result> {
@@ -99,14 +72,13 @@ export class PagerLanguages {
   }
 
   #load(language: string): Say {
-    const messages = this.#read<Messages>(`${language}.node.json`)
+    const messages = this.#read(`${language}.node.json`)
     if (messages === null) return english
-    const frozen = () => this.#read<Sentences>(`${language}.frozen.json`) ?? {}
-    return createSay(language, { messages, frozen }, (id) => this.#o.directory.people.get(id)?.displayName)
+    return createSay(language, messages, (id) => this.#o.directory.people.get(id)?.displayName)
   }
 
   /** A missing translation must not stop an alarm. apps/admin/locales/compile.ts writes the files. */
-  #read<Catalogue>(file: string): Catalogue | null {
+  #read(file: string): Messages | null {
     const { uiFolder, logger } = this.#o
     try {
       if (uiFolder === null) throw new Error('The browser UI is not built.')

@@ -46,25 +46,6 @@ test('regression: Markdown is parsed before the preview is cut and put on one li
   expect(preview('**pump_3_a** 2*3*4')).toEqual({ text: '**pump_3_a** 2*3*4' })
 })
 
-test('regression: the preview of a posted alert carries whole lines for translation', () => {
-  using machine = new TestMachine().setUp().populate()
-  const channel = machine.machine.directory.channels.get(channelId)!
-  const sourceAfter = (command: unknown[]) => {
-    machine.apply([command])
-    return new LastMessages(machine.db).of([channel], reader).get(channelId)!.source
-  }
-  const id = `alert-${'0'.repeat(32)}`
-  const lines = `Warning: disk on pier\n${'a'.repeat(200)}`
-  const body = `${lines}\n${'b'.repeat(limits.previewSourceCharacters)}`
-  expect(sourceAfter([commandTypes.message, 1, 1, 'of-a-user', body, 0, null])).toBeUndefined()
-  expect(sourceAfter([commandTypes.message, 1, 1, id, body, 0, null])).toEqual({
-    id,
-    from: idOf('p', 1),
-    body: lines,
-  })
-  expect(sourceAfter([commandTypes.delete, 1, 1, 'deletion', channel.head])).toBeUndefined()
-})
-
 test('a channel without a preview is sorted by its creation, unless it may have a message', () => {
   const channel = (id: string, head: number, lastAt: number) => ({ id, head, lastAt, createdAt: 1 })
   const busy = Array.from({ length: limits.previewChannels - 2 }, (_, n) => channel(`busy-${n}`, 1, 9))

@@ -1,5 +1,4 @@
 import { messagePlainText } from '@holdfast/api/client/markdown/parse'
-import { previewSource } from '@holdfast/api/client/translation/frozen-entries'
 import type { LastMessage } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { kindNumber } from '@holdfast/api/contract/operations'
@@ -14,7 +13,7 @@ import { inChannelSql } from '../../../state/operations/thread-only-sql.ts'
 /** Newest entries of a channel among which its last message is looked for. */
 const scanEntries = 50
 
-interface LastRow extends Row<'message', 'key' | 'at' | 'body' | 'clientId'> {
+interface LastRow extends Row<'message', 'key' | 'at' | 'body'> {
   sender: string
   format: 'markdown' | null
   nodeText: string | null
@@ -37,7 +36,7 @@ export class LastMessages {
 
   constructor(db: Database.Database) {
     this.#newest = db.prepare(
-      `SELECT m.key, p.id AS sender, m.at, m.clientId, substr(m.body, 1, ${limits.previewSourceCharacters}) AS body, m.data ->> 'format' AS format,
+      `SELECT m.key, p.id AS sender, m.at, substr(m.body, 1, ${limits.previewSourceCharacters}) AS body, m.data ->> 'format' AS format,
          m.data -> 'nodeText' AS nodeText
        FROM message m JOIN person p ON p.no = m.sender
        WHERE m.key BETWEEN ? AND ? AND m.kind = ${kindNumber('text')} AND ${inChannelSql} ORDER BY m.key DESC LIMIT 1`,
@@ -61,10 +60,7 @@ export class LastMessages {
           text: previewText(
             messagePlainText({ body: row.body, data: row.format ? { format: row.format } : undefined }),
           ),
-          ...(row.format === null &&
-            (row.nodeText === null
-              ? previewSource({ id: row.clientId, from: row.sender, body: row.body })
-              : previewNodeText(JSON.parse(row.nodeText)))),
+          ...(row.format === null && row.nodeText !== null && previewNodeText(JSON.parse(row.nodeText))),
         })
     }
     return found

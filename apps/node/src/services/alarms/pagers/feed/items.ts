@@ -1,9 +1,8 @@
 /** The texts of messages and alarms. With the facility setting `pagerText` off, they name neither text, person nor channel. */
 
 import { messagePlainText } from '@holdfast/api/client/markdown/parse'
-import { translateEntry } from '@holdfast/api/client/translation/frozen-entries'
 import { nodeTextOf, type WithNodeTexts } from '@holdfast/api/client/translation/render'
-import type { AlarmRef, CloseReason } from '@holdfast/api/contract/alarm-state'
+import type { CloseReason } from '@holdfast/api/contract/alarm-state'
 import { deadlineValue } from '@holdfast/api/contract/duration'
 import type { DutyNoticeKind } from '@holdfast/api/contract/duty-notices'
 import { fileNames } from '@holdfast/api/contract/file-name'
@@ -12,7 +11,7 @@ import { type Priority, priorities } from '@holdfast/api/contract/names'
 import { msg, personValue } from '@holdfast/api/contract/node-text'
 import { type Alarm, isReopened, queuedPositions, revisionOf } from '../../../../state/alarms/alarm.ts'
 import { ringsOnce } from '../../../../state/alarms/alarm-states.ts'
-import { dutyNoticeOf, isBuiltInSender } from '../../../../state/built-in-programs.ts'
+import { dutyNoticeOf } from '../../../../state/built-in-programs.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
 import type { BoardAlarm } from '../../runtime/alarm-board.ts'
@@ -81,19 +80,10 @@ export class Items {
   }
 
   /** Translates the parts of a text that the node wrote, unless that makes it too long to have a button. */
-  translate(text: string, origin: AlarmRef & WithNodeTexts, say: Say): string {
+  translate(text: string, origin: WithNodeTexts, say: Say): string {
     const nodeText = nodeTextOf(text, origin)
-    const translated = nodeText ? say(nodeText).trim() : this.#translateFrozen(text, origin, say)
+    const translated = nodeText ? say(nodeText).trim() : text
     return translated === text || Buffer.byteLength(translated) > messageBytes ? text : translated
-  }
-
-  #translateFrozen(text: string, { id, from }: AlarmRef, say: Say): string {
-    const person = this.#directory.people.get(from)
-    const sender = person && {
-      isProgram: person.can !== null,
-      ...(isBuiltInSender(this.#directory, from) && { isBuiltIn: true as const }),
-    }
-    return translateEntry(text, { id, sender }, say.translateFrozen)
   }
 
   /** For the sender and the managers; the newest request is first. */
