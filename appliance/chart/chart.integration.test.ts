@@ -408,15 +408,6 @@ describe('settings', () => {
     expect(await template('--set', 'settings.logLevel=debug')).not.toEqual(before)
     expect(await template('--set', 'replicas=5')).toEqual(before)
   })
-
-  it('stay in the ConfigMap for pods of 0.4.0, without those that such a pod refuses', async () => {
-    expect(Object.keys(one(await render([]), 'ConfigMap').data).toSorted()).toEqual([
-      'HOLDFAST_DATA',
-      'HOLDFAST_LOG_FORMAT',
-      'HOLDFAST_PUBLIC_NAMES',
-      'clusterNodes',
-    ])
-  })
 })
 
 describe('values that cannot be', () => {

@@ -139,32 +139,33 @@ test('regression: an edge node that home has removed takes nothing more, says wh
 
 test('an edge node does not follow a core that is too old, and queues messages until its update', async () => {
   const { url, authority, server, sockets } = await startHome()
-  let coreVersion = '0.2.0'
+  let coreVersion = '0.4.0'
   server.on('request', (_, response) =>
     response.end(JSON.stringify({ holdfast: coreVersion, node: { name: 'node1' } })),
   )
   const followed: string[] = []
   sockets.removeAllListeners('connection').on('connection', (socket) => {
     socket.once('message', () => followed.push(coreVersion))
-    socket.send(JSON.stringify({ t: 'hello', nonce: 'n', at: nowMs }))
+    const stated = coreVersion === '0.4.0' ? {} : { version: coreVersion }
+    socket.send(JSON.stringify({ t: 'hello', nonce: 'n', at: nowMs, ...stated }))
   })
   const { log, send, alerts } = await site(folderWithCopy(), [url], authority.certificate)
   onTestFinished(() => log.stop())
   await expect
     .poll(() => alerts.list(), guard)
     .toMatchObject([
-      { code: 'version-gap', message: expect.stringContaining('node1 runs version 0.2.0, which is too old') },
+      { code: 'version-gap', message: expect.stringContaining('node1 runs version 0.4.0, which is too old') },
     ])
   expect(await send('queued')).toContain('pending')
 
-  coreVersion = '0.3.0'
-  await expect.poll(() => followed, guard).toEqual(['0.3.0'])
+  coreVersion = '0.5.0'
+  await expect.poll(() => followed, guard).toEqual(['0.5.0'])
   expect([alerts.list(), log.state.waiting]).toEqual([[], 1])
 })
 
 test.each([
-  ['0.2.0', [], expect.stringContaining('The core runs version 0.2.0, which is too old')],
-  ['0.3.0', ['say'], null],
+  ['0.4.0', [], expect.stringContaining('The core runs version 0.4.0, which is too old')],
+  ['0.5.0', ['say'], null],
 ])('a courier file for a core of %s has the frames %j', async (coreVersion, expected, refusal) => {
   const { log, send } = await site(folderWithCopy(5, coreVersion), [nowhere])
   onTestFinished(() => log.stop())

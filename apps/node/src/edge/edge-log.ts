@@ -286,7 +286,7 @@ export class EdgeLog implements Log {
     return this.readIndex()
   }
 
-  /** Returns a function that sends on the current link only: the next one may lead to an older core node. */
+  /** Returns a function that sends on the current link only: the next one may lead to another core node. */
   replier(): (kind: string, payload: unknown, options?: TellOptions) => void {
     const isConnected = this.#status.watchConnection()
     return (kind, payload, options) => {

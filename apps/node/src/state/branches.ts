@@ -92,7 +92,7 @@ export function restoredFrom(db: Database.Database, nodeId: string): ReadonlySet
     .pluck()
   const look = (id: string): void => {
     for (const event of events.all(id) as string[]) {
-      // Before 0.2.0 the event did not name them by id.
+      // An event without `copyOf` does not name them by id.
       const { copyOf = '' } = (JSON.parse(event) as { detail: { copyOf?: string } }).detail
       for (const each of copyOf.split(', ').filter((text) => text !== '' && !found.has(text))) {
         found.add(each)

@@ -1,7 +1,6 @@
 /** The channels and users of edge nodes. Only a core node has the records that these functions read. */
 import { wasShownOn } from './apply/places.ts'
 import type { ChannelRecord, Directory, EdgeRecord } from './directory.ts'
-import { coreSupports, supports } from './feature-gates.ts'
 import { isUnfinishedImport } from './imports/imported.ts'
 
 /** Whether an edge node gets a channel: one that was named, or one in which people of a named group are. */
@@ -41,7 +40,3 @@ export function peopleAt({ sessions, people }: Directory, { id }: EdgeRecord): S
   }
   return found
 }
-
-/** Whether pagers at an edge node also ring for channels outside its scope while the link is up. */
-export const forwardsPages = (directory: Directory, { version }: EdgeRecord): boolean =>
-  supports(version, 'forwardedPages') && coreSupports(directory, 'forwardedPages')

@@ -43,7 +43,7 @@ test('it rings, repeats, answers and catches up for an unreplicated channel, whi
   expect((await api.alarms.unreachable.query({ channel: remote })).people).toMatchObject([{ id: bo.id }])
   await ann.api.pagers.enableOfflineAlert.mutate({ id: pager.id })
   expect(await ann.api.pagers.mine.query()).toMatchObject([
-    { offlineAlertMinutes: 5, sites: [{ name: 'pier', unreplicatedCount: 1, needsUpdate: false }] },
+    { offlineAlertMinutes: 5, sites: [{ name: 'pier', unreplicatedCount: 1 }] },
   ])
 
   const long = `Ammonia leak in hall 2. ${'Keep out. '.repeat(1900)}Use gate 4.`

@@ -15,8 +15,6 @@ export interface PagerSite {
   /** Up to `maxListedChannels` names of the owner's channels that the edge node does not replicate. They ring only while its link is up. */
   unreplicated: string[]
   unreplicatedCount: number
-  /** Those channels never ring, because the edge node or a core node is older than 0.4.0. */
-  needsUpdate: boolean
 }
 
 export interface PagerView {

@@ -109,8 +109,7 @@ export interface SecurityNode {
   kind: 'single' | 'member' | 'edge' | 'gateway' | 'relay'
   /** The last known version, if the node did not report. */
   version: string
-  /** `unsupported`: its version predates the report. */
-  state: 'reported' | 'unreachable' | 'unsupported'
+  state: 'reported' | 'unreachable'
   facts: NodeSecurity | null
   findings: SecurityFinding<NodeCheck>[]
 }

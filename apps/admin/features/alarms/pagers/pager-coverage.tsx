@@ -25,7 +25,7 @@ export function PagerCoverage({ pager }: { pager: Pager }) {
   )
 }
 
-function SiteWarning({ site: { name, unreplicated, unreplicatedCount, needsUpdate } }: { site: PagerSite }) {
+function SiteWarning({ site: { name, unreplicated, unreplicatedCount } }: { site: PagerSite }) {
   const rest = unreplicatedCount > unreplicated.length ? ', …' : ''
   const channels = unreplicated.map((each) => `#${each}`).join(', ') + rest
   return (
@@ -36,10 +36,7 @@ function SiteWarning({ site: { name, unreplicated, unreplicatedCount, needsUpdat
       variant={unreplicatedCount > 0 ? 'warning' : 'info'}
       title={t`While the link of ${name} is down, only messages sent at that site ring.`}
     >
-      {unreplicatedCount > 0 &&
-        (needsUpdate
-          ? t`These channels do not ring at all until the edge node and the core are updated: ${channels}`
-          : t`These channels do not ring during an outage: ${channels}`)}
+      {unreplicatedCount > 0 && t`These channels do not ring during an outage: ${channels}`}
     </Alert>
   )
 }

@@ -105,13 +105,12 @@ async function list(flags: RemoteFlags): Promise<void> {
   for (const { name, sites = [] } of rows) for (const site of sites) note(`${name}: ${outageText(site)}`)
 }
 
-function outageText({ name, unreplicated, unreplicatedCount, needsUpdate }: PagerSite): string {
+function outageText({ name, unreplicated, unreplicatedCount }: PagerSite): string {
   const local = `While the link of ${name} is down, only messages sent at that site ring.`
   if (unreplicatedCount === 0) return local
   const more = unreplicatedCount - unreplicated.length
   const channels = unreplicated.map((each) => `#${each}`).join(', ') + (more > 0 ? ` and ${more} more` : '')
-  const when = needsUpdate ? 'at all until the edge node and the core are updated' : 'during an outage'
-  return `${local} These channels do not ring ${when}: ${channels}.`
+  return `${local} These channels do not ring during an outage: ${channels}.`
 }
 
 async function enableOfflineAlert(reference: string, flags: RemoteFlags): Promise<void> {

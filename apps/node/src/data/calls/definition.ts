@@ -1,14 +1,9 @@
-import { HoldfastError } from '@holdfast/api/contract/errors'
-import { type Feature, features } from '@holdfast/api/contract/features'
 import * as z from 'zod'
 import type { Actor } from '../../state/commands.ts'
-import { supports } from '../../state/feature-gates.ts'
 
 type Target = 'node' | 'member' | 'leader'
 
 interface CallOptions {
-  /** Nothing is sent to a node whose version lacks it. */
-  feature?: Feature
   /** A node call that relays also answer; others are refused for a relay. */
   reachesRelays?: true
   /** Of a member or leader call; default: 5 s. */
@@ -47,12 +42,3 @@ export const actorSchema: z.ZodType<Actor> = z.object({
   remote: z.string(),
   grant: z.string().exactOptional(),
 })
-
-/** @throws HoldfastError `conflict` */
-export function demandFeature({ name, version }: { name: string; version: string }, feature: Feature): void {
-  if (!supports(version, feature))
-    throw new HoldfastError(
-      'conflict',
-      `The node ${name} runs version ${version}. Update it to ${features[feature]} or later to manage it from another node.`,
-    )
-}

@@ -32,7 +32,7 @@ test('a name that a member and an edge node share selects neither', () => {
   expect([calls.find('n_1').id, calls.find('e_1').id]).toEqual(['n_1', 'e_1'])
 })
 
-/** 2 members on a real peer link. The second is the leader, and runs 0.2.0. */
+/** 2 members on a real peer link. The second is the leader. */
 async function members() {
   const [a, b] = [nodeIdOf(1), nodeIdOf(2)]
   const directory = { nodes: new Map(), edges: new Map() }
@@ -42,7 +42,7 @@ async function members() {
   const stack = new AsyncDisposableStack()
   const own = stack.use(await TestPeer.start(1))
   const other = stack.use(await TestPeer.start(2, { server: { calls: leader.forMembers } })).knows(own)
-  directory.nodes.set(b, { id: b, name: 'b', version: '0.3.0', ...other.address })
+  directory.nodes.set(b, { id: b, name: 'b', version: '0.6.0', ...other.address })
   caller.useCluster({
     peers: () => [other.address],
     leader: () => directory.nodes.get(b),
@@ -65,15 +65,12 @@ test('a leader call carries its sender and the whole actor, and a transport fail
   await expect(pair.caller.callLeader(echo, actor)).rejects.toMatchObject({ code: 'no-quorum' })
 })
 
-test('a call fails for an invalid input, an old target, an unknown name or an invalid result', async () => {
+test('a call fails for an invalid input, an unknown name or an invalid result', async () => {
   await using pair = await members()
   const count = memberCall('count', z.string(), z.int())
   const handler = vi.fn(() => 0.5)
   pair.leader.handle(count, handler)
   await expect(pair.caller.call(count, 'b', 1 as never)).rejects.toMatchObject({ code: 'bad-request' })
-  await expect(pair.caller.call({ ...count, feature: 'jobListing' }, 'b', '')).rejects.toThrow(
-    'Update it to 0.4.0',
-  )
   await expect(pair.caller.call({ ...count, name: 'other' }, 'b', '')).rejects.toMatchObject({
     code: 'not-found',
   })

@@ -7,7 +7,7 @@ import type { PeerAddress, PeerClient } from '../../peer/peer-client.ts'
 import type { PeerCall, PeerCaller } from '../../peer/peer-server.ts'
 import type { Directory, NodeRecord } from '../../state/directory.ts'
 import type { DataFolder } from '../data-folder.ts'
-import { demandFeature, type NodeCall } from './definition.ts'
+import type { NodeCall } from './definition.ts'
 import { leaderOperation } from './leader-operation.ts'
 
 export interface NodeRef {
@@ -105,8 +105,6 @@ export class NodeCalls {
       const run = (this.#local.get(call.name) ?? this.#unsupported()) as Handler<I, R>
       return await run(input, this.#asCaller())
     }
-    const known = this.#directory.nodes.get(node.id) ?? this.#directory.edges.get(node.id)
-    if (call.feature !== undefined && known !== undefined) demandFeature(known, call.feature)
     const { success, data, error } = call.result.safeParse(await this.#transmit(call, node, input, peer))
     if (success) return data
     throw new HoldfastError('internal', `The node ${node.name} sent an invalid reply to ${call.name}.`, {

@@ -3,6 +3,7 @@ import type { ThreadCalls } from '../../platform/thread-calls.ts'
 import { version } from '../../platform/version.ts'
 import { whyTooOld } from '../../platform/version-window.ts'
 import { parseOperation } from '../../state/operations/codec.ts'
+import { placeForAnyCore } from '../../upgrade/courier-place.ts'
 import type { EdgeThreadCalls } from '../edge-thread-calls.ts'
 import type { EdgeFrame, SessionProof, StateFrame } from '../link/protocol.ts'
 import type { Attachments } from '../outbox/attachments.ts'
@@ -57,7 +58,7 @@ export class CourierFrames {
     /** Numbers of the entries that stay because of their files; complete after the last frame. */
     const left: number[] = []
     async function* frames(): AsyncGenerator<EdgeFrame> {
-      yield { t: 'place', place }
+      yield { t: 'place', place: placeForAnyCore(place) }
       for (const { tokenHash, proof, nonce } of voices) yield { t: 'show', n: 0, tokenHash, proof, nonce }
       yield { t: 'marks', marks }
       if (tooOld !== null) return

@@ -53,7 +53,7 @@ export interface CoreLinkOptions {
   edgeId: string
   key: DeviceKey
   version: string
-  versionGuard: Pick<VersionGuard, 'check' | 'forget'>
+  versionGuard: Pick<VersionGuard, 'check'>
   /** Addresses of the nodes at home, `https://host:port`. */
   urls: () => readonly string[]
   /** PEM of the authorities that home's certificates are of. */
@@ -85,8 +85,6 @@ export class CoreLink {
   #settings: LineSettings = lineSettings.parse({})
   readonly usage: LinkUsage
   readonly #known = new TlsResumption()
-  /** The addresses of core nodes that state no version, and have passed the check. */
-  readonly #compatible = new Set<string>()
   #socket: WebSocket | null = null
   #paced: PacedLink | null = null
   #streams: LinkStreams | null = null
@@ -264,16 +262,12 @@ export class CoreLink {
   async #isCompatible(url: string, { version }: HelloFrame): Promise<boolean> {
     const { versionGuard, authorities } = this.#o
     if (version !== undefined) return versionGuard.check(coreId, { name: null, version }) === null
-    if (this.#compatible.has(url)) {
-      versionGuard.forget(coreId)
-      return true
-    }
+    // A core that states no version is too old. It is asked for it, so that the alert can name it.
     const probe = new CoreProbe(authorities, lineBounds.silenceMs)
     const node = await probe.identify(url)
     probe.close()
-    if (node === null || versionGuard.check(coreId, node) !== null) return false
-    this.#compatible.add(url)
-    return true
+    if (node !== null) versionGuard.check(coreId, node)
+    return false
   }
 
   async #tellPlace(socket: WebSocket): Promise<void> {

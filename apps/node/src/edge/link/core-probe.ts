@@ -11,9 +11,8 @@ export type CoreHealth = { state: 'writable' | 'down' } | { state: 'read-only'; 
 
 const answerSchema = z.object({
   ready: z.boolean(),
-  writable: z.boolean().optional(),
+  writable: z.boolean(),
   reason: z.string().nullish(),
-  readOnly: z.string().optional(),
 })
 
 const identitySchema = z.object({ holdfast: z.string(), node: z.object({ name: z.string() }) })
@@ -22,8 +21,6 @@ export class CoreProbe {
   readonly #agent = new Agent({ keepAlive: true })
   readonly #authorities: () => string
   readonly #timeoutMs: number
-  /** Nodes before 0.4.0, which have only `/readyz`. A failed check removes a node, because it may be restarting after an update. */
-  readonly #older = new Set<string>()
 
   /** @param authorities PEM of the CAs that have signed the nodes' certificates */
   constructor(authorities: () => string, timeoutMs: number) {
@@ -37,17 +34,11 @@ export class CoreProbe {
 
   /** @returns null if the node has rate-limited the check, which says nothing about its state */
   async ask(url: string): Promise<CoreHealth | null> {
-    const isOlder = this.#older.has(url)
-    const { status, body } = await this.#get(`${url}/readyz${isOlder ? '' : '/writable'}`)
+    const { status, body } = await this.#get(`${url}/readyz/writable`)
     if (status === 429) return null
-    if (status === 404 && !isOlder) {
-      this.#older.add(url)
-      return await this.ask(url)
-    }
-    if (status === 0) this.#older.delete(url)
     const answer = answerSchema.safeParse(parseJson(body)).data
-    const reason = answer?.writable === false ? answer.reason : answer?.readOnly
-    if (answer?.ready && reason) return { state: 'read-only', reason }
+    if (answer?.ready && !answer.writable && answer.reason)
+      return { state: 'read-only', reason: answer.reason }
     return { state: status === 200 ? 'writable' : 'down' }
   }
 

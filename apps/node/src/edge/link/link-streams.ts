@@ -35,7 +35,7 @@ export interface StreamAbout {
   /** Address of the client at the edge; empty: not known. */
   from: string
   isFile: boolean
-  /** Sent in the urgent class. A core before 0.4.0 ignores this and answers in the text class, also above the quota. */
+  /** Sent in the urgent class. */
   isUrgent?: boolean
   /** A file transfer of the edge node itself (services/files/site/link-calls.ts), not HTTP. */
   isOwn?: boolean

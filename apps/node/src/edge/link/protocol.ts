@@ -18,12 +18,11 @@
 
 import type { EdgeCertify, LineSettings } from '@holdfast/api/contract/edges'
 import type { ErrorCode } from '@holdfast/api/contract/errors'
-import { features } from '@holdfast/api/contract/features'
 import type { NodeText } from '@holdfast/api/contract/node-text'
 import type { MarkRow } from '../../state/mark-row.ts'
 import type { ProfilesPlace } from '../../state/profiles.ts'
 import type { WireEntry } from './entry-codec.ts'
-import { columnsOf, type ReplicatedKind, replicatedKinds } from './replicated-tables.ts'
+import type { ReplicatedKind } from './replicated-tables.ts'
 
 export const edgePath = '/edge/v1'
 /** In the data folder of an edge node: what a restored home cannot take back. */
@@ -52,7 +51,7 @@ export interface WireBranches {
   heads: [number, number, number][]
 }
 
-/** Number of the question; then a value and its time, or why not. An edge node before 0.5.0 must not get `text`: it counts the elements. */
+/** Number of the question; then a value and its time, or why not. */
 export type Answer =
   | [n: number, value: unknown, at: number]
   | [n: number, code: ErrorCode, message: string, retryAfterMs: number | null, text?: NodeText]
@@ -61,7 +60,7 @@ export interface HelloFrame {
   t: 'hello'
   nonce: string
   at: number
-  /** Absent before 0.5.0. */
+  /** A core that states none is too old. */
   version?: string
 }
 export interface StateFrame {
@@ -74,7 +73,7 @@ export interface StateFrame {
   live?: true
   /** Version of home; all records come, and those that do not are gone. */
   all?: string
-  /** With `all`: the `edgeVersion` that determined the tables and columns. */
+  /** With `all`: the `edgeVersion` that this full copy was made for. */
   copiedFor?: string | undefined
   branches?: WireBranches
   /** Entries after these are no more at home. */
@@ -108,16 +107,6 @@ export interface ReadOnlyFrame {
 }
 export type CoreFrame = HelloFrame | ReadOnlyFrame | { t: 'known' } | LineFrame | StateFrame | TellFrame
 
-/** Edge nodes before 0.4.0 do not state their version. Only a courier file can be from 0.2.0, which lacks `anyKind`. */
-export const edgeVersionOf = ({ edgeVersion, anyKind }: Place): string =>
-  edgeVersion ?? (anyKind ? features.genericOperations : features.edgeNodes)
-
-/** Whether the edge node was updated since its last full copy, to a version that receives more tables or columns. */
-export function lacksColumns(place: Place): boolean {
-  const count = (version: string) => replicatedKinds.flatMap((kind) => columnsOf(kind, version)).length
-  return count(edgeVersionOf({ ...place, edgeVersion: place.copiedFor })) < count(edgeVersionOf(place))
-}
-
 export interface TellOptions {
   /** Sends a `tell` frame in the link's urgent class, which has no quota. */
   isUrgent?: boolean
@@ -128,17 +117,11 @@ export interface Place {
   index: number
   /** Version of home when all records came last. */
   version: string
-  /** The edge node's own version, which a courier has no handshake to report. Read it with `edgeVersionOf`. */
+  /** The edge node's own version, which a courier has no handshake to report. */
   edgeVersion?: string | undefined
-  /** `copiedFor` of its last full copy. Absent if either node ran a version before 0.4.0 then. */
+  /** `copiedFor` of its last full copy. Another version may store more tables or columns, and so gets a new one. */
   copiedFor?: string | undefined
-  /** True from 0.3.0 on. */
-  anyKind?: boolean | undefined
-  /** Whether it has any such record. A core before 0.5.0 then sends those that the edge node missed while it ran 0.2.0. */
-  hasPreferences?: boolean
-  hasAlarms?: boolean
-  hasGroups?: boolean
-  /** Absent from a relay, and in a courier file of 0.2.0. */
+  /** Absent from a relay. */
   profiles?: ProfilesPlace | undefined
   /** The newest branch. */
   branch: string
@@ -183,13 +166,13 @@ export interface Writer {
   /** When their account had changed last, as far as the edge knew. */
   changedAt: number
   channel: string
-  /** In a direct channel, the id of the other person. Absent if 0.2.0 queued the entry. */
+  /** In a direct channel, the id of the other person, if that was recorded. */
   peer?: string | undefined
   /** Null: home had stored the entry, and has lost it. */
   session: string | null
   /** Name of the entry that it changes or answers, as `entryNameSql` gives it. */
   about?: string | undefined
-  /** Of an edit: the target's last edit at the site, by sequence (0: none) and name. Absent if 0.2.0 queued the entry. */
+  /** Of an edit: the target's last edit at the site, by sequence (0: none) and name, if that was recorded. */
   revision?: { seq: number; name?: string | undefined } | undefined
   /** Why the core refused one of its files, which makes the entry an undelivered message. */
   refusal?: string | undefined
@@ -215,7 +198,7 @@ export type EdgeFrame =
   | { t: 'say'; said: Forwarded[] }
   | { t: 'marks'; marks: MarkRow[] }
   | TellFrame
-  /** A `PagerRequest`. Sent only after the core's invitation, because an older core would close the link. */
+  /** A `PagerRequest`. Sent only after the core's invitation. */
   | { t: 'pager'; n: number; request: unknown }
   /** Answered with an EdgeCertificate. */
   | ({ t: 'certify'; n: number } & EdgeCertify)

@@ -79,7 +79,7 @@ export class RelayLink {
     return this.#isLive ? this.#line.stream(about) : null
   }
 
-  /** Returns a function that sends on the current link only: the next one may lead to an older core node. */
+  /** Returns a function that sends on the current link only: the next one may lead to another core node. */
   replier(): (kind: string, payload: unknown) => void {
     const outages = this.#outages
     return (kind, payload) => {

@@ -6,34 +6,27 @@ import { expect, onTestFinished, test } from 'vitest'
 import { repoRoot } from '../../../test/source-files.ts'
 import { columnsOf, replicatedKinds } from './replicated-tables.ts'
 
-/** The tables and columns that each release sends and expects, in its order. */
-const released = {
-  '0.3.0': [
-    'setting: key value version updatedAt',
-    'node: id name site fingerprint certificate addedAt address httpsPort peerPort version',
-    'former_edge: id no name removedAt trustedAt lostAt',
-    'person: id no name displayName role kind status mustChange createdAt updatedAt factorAskedAt factorOverdue can networks pastClosedAt',
-    'profile: id picture status',
-    'picture: id digest data',
-    'group: id name createdAt',
-    'device: id personId name platform site thumbprint publicKey status expiresAt enrolledAt',
-    'session: id personId tokenHash deviceId createdAt expiresAt provenAt shownOn usedAt',
-    'channel: id no kind name topic directKey floor retentionDays fileRetentionDays archivedAt createdBy createdAt',
-    'set_aside: personId clientId channelId body priority at node reason',
-    'preference: personId channelId value',
-    'alarm_recipients: id people',
-    'alarm: id channelNo seq senderNo alarmKey priority at withinMs ackFrom escalates step grouped isMixed reminders reminderId takenBy takenAt closeReason closedBy closedAt',
-    'acknowledgement: personNo alarmId at site',
-  ],
-}
+/** The tables and columns that the previous release sends and expects, in its order. */
+const released = [
+  'setting: key value version updatedAt',
+  'node: id name site fingerprint certificate addedAt address httpsPort peerPort version',
+  'former_edge: id no name removedAt trustedAt lostAt',
+  'person: id no name displayName role kind status mustChange createdAt updatedAt factorAskedAt factorOverdue can networks pastClosedAt',
+  'profile: id picture status',
+  'picture: id digest data',
+  'group: id name createdAt',
+  'device: id personId name platform site thumbprint publicKey status expiresAt enrolledAt',
+  'session: id personId tokenHash deviceId createdAt expiresAt provenAt shownOn usedAt',
+  'channel: id no kind name topic directKey floor retentionDays fileRetentionDays archivedAt createdBy createdAt',
+  'set_aside: personId clientId channelId body priority at node reason format operation',
+  'preference: personId channelId value',
+  'alarm_recipients: id people',
+  'alarm: id channelNo seq senderNo alarmKey priority at withinMs ackFrom escalates step grouped isMixed reminders reminderId takenBy takenAt closeReason closedBy closedAt isRollCall revision revisionSeq textSeq digest reportedAt clearedAt timer help isEscalationTaken copiedRevision escalatedHelp firstTakenAt wasSilenced state fault earlier handedBack escalatedEarly seenSafe',
+  'acknowledgement: personNo alarmId at site',
+]
 
-test.each(Object.entries(released))('the wire format for %s is unchanged', (version, tables) => {
-  const sent = replicatedKinds.filter((kind) => columnsOf(kind, version).length > 0)
-  expect(sent.map((kind) => `${kind}: ${columnsOf(kind, version).join(' ')}`)).toEqual(tables)
-  for (const kind of sent) {
-    const columns = columnsOf(kind, version)
-    expect(columnsOf(kind).slice(0, columns.length)).toEqual(columns)
-  }
+test('the wire format is that of the previous release', () => {
+  expect(replicatedKinds.map((kind) => `${kind}: ${columnsOf(kind).join(' ')}`)).toEqual(released)
 })
 
 test('a column or table that is neither replicated nor excluded does not compile', () => {

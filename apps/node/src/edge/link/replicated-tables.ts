@@ -1,7 +1,5 @@
 /** Declares for every table and column of cluster.db whether edge nodes replicate it. */
-import type { Feature } from '@holdfast/api/contract/features'
 import type { ClusterTable, Row } from '@holdfast/db'
-import { supports } from '../../state/feature-gates.ts'
 
 interface Columns<Column> {
   columns: readonly Column[]
@@ -9,10 +7,6 @@ interface Columns<Column> {
 }
 
 interface RecordTable<Column> extends Columns<Column> {
-  /** Of a new table: older edge nodes receive none of its records. */
-  since?: Feature
-  /** Columns of later releases, oldest first. They follow `columns` on the wire, and older edge nodes do not receive them. */
-  added?: readonly (readonly [Column, Feature])[]
   /**
    * The rows that an edge node receives:
    * - `signedIn`: those of users with a session there. The key must start with `personId`.
@@ -26,7 +20,7 @@ interface RecordTable<Column> extends Columns<Column> {
   keepsRows?: true
 }
 
-/** Tables that are sent row by row, in this order. A record is an array, so released `columns` must never change. */
+/** Tables that are sent row by row, in this order. A record is an array, so the order of released `columns` must never change. */
 const records = {
   setting: { scope: 'custom', columns: ['key', 'value', 'version', 'updatedAt'] },
   node: {
@@ -149,10 +143,17 @@ const records = {
   },
   set_aside: {
     scope: 'signedIn',
-    columns: ['personId', 'clientId', 'channelId', 'body', 'priority', 'at', 'node', 'reason'],
-    added: [
-      ['format', 'undeliveredOperations'],
-      ['operation', 'undeliveredOperations'],
+    columns: [
+      'personId',
+      'clientId',
+      'channelId',
+      'body',
+      'priority',
+      'at',
+      'node',
+      'reason',
+      'format',
+      'operation',
     ],
   },
   preference: { scope: 'siteUsers', columns: ['personId', 'channelId', 'value'] },
@@ -180,28 +181,26 @@ const records = {
       'closeReason',
       'closedBy',
       'closedAt',
-    ],
-    added: [
-      ['isRollCall', 'alarmLifecycle'],
-      ['revision', 'alarmLifecycle'],
-      ['revisionSeq', 'alarmLifecycle'],
-      ['textSeq', 'alarmLifecycle'],
-      ['digest', 'alarmLifecycle'],
-      ['reportedAt', 'alarmLifecycle'],
-      ['clearedAt', 'alarmLifecycle'],
-      ['timer', 'alarmLifecycle'],
-      ['help', 'alarmLifecycle'],
-      ['isEscalationTaken', 'alarmLifecycle'],
-      ['copiedRevision', 'alarmLifecycle'],
-      ['escalatedHelp', 'alarmLifecycle'],
-      ['firstTakenAt', 'alarmLifecycle'],
-      ['wasSilenced', 'alarmLifecycle'],
-      ['state', 'alarmStates'],
-      ['fault', 'alarmStates'],
-      ['earlier', 'alarmStates'],
-      ['handedBack', 'alarmActions'],
-      ['escalatedEarly', 'alarmActions'],
-      ['seenSafe', 'alarmActions'],
+      'isRollCall',
+      'revision',
+      'revisionSeq',
+      'textSeq',
+      'digest',
+      'reportedAt',
+      'clearedAt',
+      'timer',
+      'help',
+      'isEscalationTaken',
+      'copiedRevision',
+      'escalatedHelp',
+      'firstTakenAt',
+      'wasSilenced',
+      'state',
+      'fault',
+      'earlier',
+      'handedBack',
+      'escalatedEarly',
+      'seenSafe',
     ],
   },
   acknowledgement: { scope: 'custom', columns: ['personNo', 'alarmId', 'at', 'site'] },
@@ -251,11 +250,10 @@ interface ExcludedTables {
 }
 
 type Declared = typeof records & typeof encodedTables
-type Listed<Table, List> = NameOf<Extract<Table[List & keyof Table], readonly unknown[]>[number]>
+type Listed<Table, List> = Extract<Table[List & keyof Table], readonly unknown[]>[number]
 type Undeclared<T extends ClusterTable> = T extends keyof Declared
-  ? `${T}.${Exclude<keyof Row<T> & string, Listed<Declared[T], 'columns' | 'added' | 'excluded'>>}`
+  ? `${T}.${Exclude<keyof Row<T> & string, Listed<Declared[T], 'columns' | 'excluded'>>}`
   : Exclude<T, ExcludedTables[keyof ExcludedTables]>
-type NameOf<Item> = Item extends readonly [infer Column, Feature] ? Column : Item
 type None<T extends never> = T
 /** A type error here names a table or column that is neither replicated nor excluded. */
 type _Complete = None<Undeclared<ClusterTable>>
@@ -264,13 +262,6 @@ export type ReplicatedKind = keyof typeof records
 export const replicated: Record<ReplicatedKind, RecordTable<string>> = records
 export const replicatedKinds = Object.keys(records) as ReplicatedKind[]
 
-/** A record's columns in wire order: all of them, or those that an edge node of `version` receives. */
-export function columnsOf<Kind extends ReplicatedKind>(kind: Kind, version?: string) {
-  const { since, columns, added = [] } = replicated[kind]
-  const has = (feature: Feature) => version === undefined || supports(version, feature)
-  const later = added.flatMap(([column, feature]) => (has(feature) ? [column] : []))
-  return (since === undefined || has(since) ? [...columns, ...later] : []) as Listed<
-    Declared[Kind],
-    'columns' | 'added'
-  >[]
-}
+/** A record's columns in wire order. */
+export const columnsOf = <Kind extends ReplicatedKind>(kind: Kind) =>
+  replicated[kind].columns as readonly Listed<Declared[Kind], 'columns'>[]

@@ -53,5 +53,5 @@ const pins: ChannelList<number> = {
   },
 }
 
-/** In their order on the line. A new one goes last: an older edge node ignores it, and from an older home it is empty. */
+/** In their order on the line. A new one goes last: the previous release ignores it, and sends none. */
 export const channelLists = [members, pins] as readonly ChannelList<unknown>[]

@@ -103,10 +103,6 @@ export class Replica implements RowReader {
       ...newestOf(this),
       edgeVersion: version,
       copiedFor: this.#ownSetting('copiedFor') ?? undefined,
-      anyKind: true,
-      hasAlarms: this.all('SELECT 1 FROM alarm LIMIT 1').length > 0,
-      hasGroups: this.all('SELECT 1 FROM "group" LIMIT 1').length > 0,
-      hasPreferences: this.all('SELECT 1 FROM preference LIMIT 1').length > 0,
       profiles: profilesPlace(this),
       at: this.at,
       index: this.#index,
@@ -265,7 +261,7 @@ export class Replica implements RowReader {
       return
     }
     const [kind, values] = record
-    // An older core omits the columns that were added since.
+    // A stored courier file can lack the last columns, which then get their defaults.
     const names: readonly string[] = columnsOf(kind).slice(0, values.length)
     const id = recordId(kind, names, values)
     this.#makeRoom(kind, id, values)

@@ -8,18 +8,16 @@ import { makeTls } from '../http-fixture.ts'
 const readOnly = { state: 'read-only', reason: 'No quorum.' }
 
 test.each([
-  ['/readyz/writable', 200, { writable: true, ready: true, reason: null }, { state: 'writable' }],
-  ['/readyz/writable', 503, { writable: false, ready: true, reason: 'No quorum.' }, readOnly],
-  ['/readyz/writable', 503, { writable: false, ready: false, reason: 'Starting.' }, { state: 'down' }],
-  ['/readyz/writable', 429, {}, null],
-  // The answers of version 0.3.0.
-  ['/readyz', 200, { ready: true, reason: null }, { state: 'writable' }],
-  ['/readyz', 200, { ready: true, reason: null, readOnly: 'No quorum.' }, readOnly],
-  ['/readyz', 503, { ready: false, reason: 'Starting.' }, { state: 'down' }],
-])('a node whose %s answers %i %j is %j', async (path, status, body, health) => {
+  [200, { writable: true, ready: true, reason: null }, { state: 'writable' }],
+  [503, { writable: false, ready: true, reason: 'No quorum.' }, readOnly],
+  [503, { writable: false, ready: false, reason: 'Starting.' }, { state: 'down' }],
+  [429, {}, null],
+])('a node whose health check answers %i %j is %j', async (status, body, health) => {
   const { key, cert, ca } = await makeTls()
   const server = createServer({ key, cert }, ({ url }, response) =>
-    url === path ? response.writeHead(status).end(JSON.stringify(body)) : response.writeHead(404).end(),
+    url === '/readyz/writable'
+      ? response.writeHead(status).end(JSON.stringify(body))
+      : response.writeHead(404).end(),
   )
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const probe = new CoreProbe(() => ca, 60_000)

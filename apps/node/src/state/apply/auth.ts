@@ -326,7 +326,7 @@ const auditUsed: Handler<{ action: string; detail: Record<string, unknown> }> = 
     action: p.action,
     target: 'audit',
     detail: p.detail,
-    ...updateOutcome(applying, p.action),
+    ...updateOutcome(p.action),
   })
 }
 

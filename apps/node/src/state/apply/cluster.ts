@@ -4,7 +4,6 @@ import { type Applying, type Handler, type Handlers, refuse } from '../applying.
 import { beginBranch, beginForkedBranch } from '../branches.ts'
 import type { Actor } from '../commands.ts'
 import type { NodeRecord } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { storeSetting } from '../store-setting.ts'
 import { grantOf } from './grant-of.ts'
 
@@ -176,8 +175,7 @@ interface Invitation {
 const createInvitation: Handler<Invitation> = (applying, p, actor) => {
   checkLifetime(p)
   const by = applying.directory.people.get(actor.id)
-  if (coreSupports(applying.directory, 'accessRules') && by?.role !== 'owner')
-    refuse('forbidden', 'Only an owner can invite a node.')
+  if (by?.role !== 'owner') refuse('forbidden', 'Only an owner can invite a node.')
   return storeInvitation(applying, { ...p, createdBy: actor.name, grantId: grantOf(applying, actor) }, actor)
 }
 
@@ -246,7 +244,7 @@ const recovered: Handler<{
   node: string
   index: number
   knownLoss: number
-  /** Name of the branch, by which clients prove the recovery to the lost nodes; before 0.2.0 there was none. */
+  /** Name of the branch, by which clients prove the recovery to the lost nodes. */
   branch?: string
 }> = (applying, p, actor) => {
   const lost = [...applying.directory.nodes.values()].filter((node) => node.id !== p.node)

@@ -2,7 +2,6 @@
 import { type LineSettings, lineSettings } from '@holdfast/api/contract/edges'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { EdgeRecord } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import type { Setting } from '../settings/table.ts'
 import { deleteSetting, storeSetting } from '../store-setting.ts'
 import { grantOf } from './grant-of.ts'
@@ -122,8 +121,7 @@ const met: Handler<MetPayload> = (applying, p) => {
   const edge = edgeOf(applying, p.id)
   // It may have come to another node before this one noticed that it had gone.
   if (!p.isOpen && edge.node !== p.node) return
-  const isLate =
-    !p.isOpen && Number.isSafeInteger(p.closedAt) && coreSupports(applying.directory, 'readOnlyLinks')
+  const isLate = !p.isOpen && Number.isSafeInteger(p.closedAt)
   const wasAway = p.isOpen && edge.node === null && edge.metAt !== null && applying.at - edge.metAt >= awayMs
   applying.run(
     'UPDATE edge SET node = ?, version = ?, remote = ?, metAt = ?, awayAt = ? WHERE id = ?',
@@ -140,7 +138,7 @@ const met: Handler<MetPayload> = (applying, p) => {
 /** Somebody signed in through the edge node: it gets what it needs to serve this session, and can speak for it. */
 const shown: Handler<{ edge: string; session: string }> = (applying, p, actor) => {
   // A use without a quorum is recorded late, perhaps after the gateway's removal.
-  const former = coreSupports(applying.directory, 'readOnlyLinks') ? formerEdge(applying, p.edge) : undefined
+  const former = formerEdge(applying, p.edge)
   if (former === undefined) edgeOf(applying, p.edge)
   noteShownAtEdge(applying, p.session, p.edge)
   if (former?.lostAt != null) endSessionsThrough(applying, former, actor)

@@ -15,7 +15,6 @@ import { demand } from '@holdfast/api/contract/permissions/refusal'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { ChannelRecord, DeviceRecord, PersonRecord } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { notImportedSql } from '../imports/imported.ts'
 import { messageKey } from '../keys.ts'
 import { tell } from '../notices.ts'
@@ -84,9 +83,8 @@ function changeHands(applying: Applying, { id }: PersonRecord, since: number): v
   applying.run('UPDATE person SET heldSince = ? WHERE id = ?', since, id)
 }
 
-/** A device is being enrolled. Those of the first release do not count: who set a password then could leave one behind. */
+/** A device is being enrolled. While `heldSince` is unknown, earlier devices do not count: whoever set a password could have left one behind. */
 export function countDevicesFromNow(applying: Applying, { id }: PersonRecord): void {
-  if (!coreSupports(applying.directory, 'accessRules')) return
   const sql = 'UPDATE person SET heldSince = ? WHERE id = ? AND heldSince IS NULL'
   if (applying.run(sql, applying.at - 1, id).changes > 0) applying.changed('person', id)
 }
@@ -129,7 +127,7 @@ export function passwordChosen(
       applying.get('SELECT 1 FROM factor WHERE personId = ?', person.id) !== undefined ||
       devices.some((each) => isHere(each) && isFormerDevice(applying, person, each.id))
     if (isKnown) openPast(applying, person)
-  } else if (person.mustChange && coreSupports(directory, 'accessRules')) {
+  } else if (person.mustChange) {
     const since = session?.createdAt ?? applying.at
     endWaysIn(applying, person, { since, devices: others, actor })
     changeHands(applying, person, since)

@@ -4,7 +4,6 @@ import { type Applying, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { DeviceRecord, SessionRecord } from '../directory.ts'
 import { byBrowser, byDevice } from '../directory-indexes.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { tell } from '../notices.ts'
 import { isPagerSession } from '../pager-session.ts'
 import type { SessionPayload } from './session-payload.ts'
@@ -24,7 +23,7 @@ export function removeSession(applying: Applying, id: string): void {
 
 /** What was on its way to the log must not undo what has ended its session meanwhile, such as a new password. */
 export function demandSession({ directory }: Applying, id: string | null | undefined): void {
-  if (id != null && coreSupports(directory, 'accessRules') && !directory.sessions.has(id))
+  if (id != null && !directory.sessions.has(id))
     refuse('session-ended', 'This session has ended; sign in again.')
 }
 
@@ -33,7 +32,6 @@ export function demandSession({ directory }: Applying, id: string | null | undef
  * the session that it had.
  */
 export function rememberPlace(applying: Applying, s: SessionPayload): void {
-  if (!coreSupports(applying.directory, 'accessRules')) return
   const { id, personId, browser = null, shownOn } = s
   const isExpected = isKnownPlace(applying, s) || isFirst(applying, s)
   if (browser !== null) {
@@ -43,8 +41,7 @@ export function rememberPlace(applying: Applying, s: SessionPayload): void {
   }
   const shown = shownOn === undefined ? '' : `${shownOn} `
   applying.run('UPDATE session SET browser = ?, shownOn = ? WHERE id = ?', browser, shown, id)
-  if (s.origin !== undefined && coreSupports(applying.directory, 'sessionOrigins'))
-    applying.run('UPDATE session SET origin = ? WHERE id = ?', s.origin, id)
+  if (s.origin !== undefined) applying.run('UPDATE session SET origin = ? WHERE id = ?', s.origin, id)
   if (isExpected) return
   tell(applying, personId, 'sign-in', { userAgent: s.userAgent, remote: s.remote })
 }
@@ -66,8 +63,7 @@ function rememberBrowser(applying: Applying, personId: string, hash: string): vo
 
 /** After the secret was replaced, every place is a new one. */
 export function forgetBrowsers(applying: Applying, personId: string): void {
-  if (coreSupports(applying.directory, 'accessRules'))
-    applying.run('DELETE FROM browser WHERE personId = ?', personId)
+  applying.run('DELETE FROM browser WHERE personId = ?', personId)
 }
 
 /** A device was told of when it was enrolled; a program is known by its name and address. */

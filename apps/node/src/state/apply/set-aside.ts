@@ -12,7 +12,6 @@ import { type Applying, type Handler, type Handlers, refuse } from '../applying.
 import type { RowReader } from '../authors.ts'
 import type { Directory } from '../directory.ts'
 import { retentionDaysOf } from '../facility-settings.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { channelNoOf, seqOf } from '../keys.ts'
 import { nodeTextData } from '../node-text-data.ts'
 import { frameFieldsOf, type Operation } from '../operations/codec.ts'
@@ -33,7 +32,7 @@ export interface LeftMessage {
   /** Why the facility refused it, or which files are lost with it; absent: it was stored once, and is whole. */
   reason?: string
   format?: 'markdown'
-  /** From `frameFieldsOf`, with the `nodeText` of a node's message. Nodes before 0.4.0 ignore it, and store only `priority` and `format`. */
+  /** From `frameFieldsOf`, with the `nodeText` of a node's message. */
   operation?: Record<string, unknown>
 }
 
@@ -56,7 +55,7 @@ export function withoutErasedPeople<Message extends Pick<LeftMessage, 'body' | '
   message: Message,
 ): Message {
   const before = nodeTextData(directory, message.body, message.operation?.nodeText)?.nodeText
-  if (before === undefined || !coreSupports(directory, 'linkedCopies')) return message
+  if (before === undefined) return message
   const { body, nodeText } = bodyFields(
     withoutNames(before, (id) => directory.people.get(id)?.status === 'erased'),
   )
@@ -115,9 +114,7 @@ function keepOne(applying: Applying, node: string, message: LeftMessage): boolea
     body: message.body,
     data: (message.operation ?? {}) as MessageData,
   }
-  if (coreSupports(applying.directory, 'linkedCopies') && new CurrentCopy(applying, copy).isOriginalGone)
-    return false
-  const isWhole = message.operation !== undefined && coreSupports(applying.directory, 'undeliveredOperations')
+  if (new CurrentCopy(applying, copy).isOriginalGone) return false
   applying.run(
     'INSERT INTO set_aside (personId, clientId, channelId, body, priority, at, node, reason, format, operation) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
     sender.id,
@@ -129,7 +126,7 @@ function keepOne(applying: Applying, node: string, message: LeftMessage): boolea
     node,
     message.reason ?? null,
     message.format ?? null,
-    isWhole ? JSON.stringify(message.operation) : null,
+    message.operation === undefined ? null : JSON.stringify(message.operation),
   )
   applying.changed('set_aside', `${sender.id} ${message.id}`)
   return true
@@ -185,7 +182,7 @@ const dayMs = 86_400_000
 /** The undelivered messages that are older than their channel's retention period, as many as 1 command removes. */
 export function expiredUndelivered(directory: Directory, rows: RowReader): UndeliveredKey[] {
   const certain = certainTime(directory)
-  if (certain === null || !coreSupports(directory, 'linkedCopies')) return []
+  if (certain === null) return []
   return rows
     .all<Row<'set_aside', 'personId' | 'clientId' | 'channelId' | 'at'>>(
       'SELECT personId, clientId, channelId, at FROM set_aside ORDER BY personId, clientId',

@@ -1,11 +1,5 @@
-import type { Directory } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
-
 const failures = new Set(['update.refused', 'update.failed', 'update.rolled-back'])
 
 /** The outcome of an update's audit event, unless it is the default. It is part of the hash, so all core nodes must agree. */
-export const updateOutcome = (
-  { directory }: { directory: Directory },
-  action: string,
-): { outcome?: 'refused' } =>
-  failures.has(action) && coreSupports(directory, 'failedUpdateOutcomes') ? { outcome: 'refused' } : {}
+export const updateOutcome = (action: string): { outcome?: 'refused' } =>
+  failures.has(action) ? { outcome: 'refused' } : {}

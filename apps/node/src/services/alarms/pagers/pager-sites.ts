@@ -1,7 +1,7 @@
 import { maxListedChannels, type PagerSite } from '@holdfast/api/contract/pagers'
 import { wasShownOn } from '../../../state/apply/places.ts'
 import type { DeviceRecord, Directory } from '../../../state/directory.ts'
-import { forwardsPages, isServedAt, sitesOf } from '../../../state/edge-scope.ts'
+import { isServedAt, sitesOf } from '../../../state/edge-scope.ts'
 import { pagerSessionId } from '../../../state/pager-session.ts'
 import type { Presence } from '../../devices/presence/presence.ts'
 
@@ -25,7 +25,6 @@ export function pagerSites({ directory, presence }: Sources, device: DeviceRecor
         name: edge.name,
         unreplicated: names.sort().slice(0, maxListedChannels),
         unreplicatedCount: names.length,
-        needsUpdate: names.length > 0 && !forwardsPages(directory, edge),
       }
     })
 }

@@ -44,7 +44,6 @@ const inputsCall = nodeCall(
   'equipment.inputs',
   z.object({ program: z.string() }),
   z.array(loggedInput).max(sourceRuleLimits.inputs),
-  { feature: 'alarmStates' },
 )
 
 export interface ReceivedInput extends LoggedInput {

@@ -70,7 +70,6 @@ const requestCall = leaderCall(
   'cluster.requestInvitation',
   byActor.extend(clusterRequest.omit({ proof: true }).shape),
   z.object({ secret: z.string(), nodeName: z.string() }),
-  { feature: 'joinKey' },
 )
 const admitCall = leaderCall('cluster.admit', application, admissionSchema)
 const handOverCall = leaderCall('cluster.handOver', z.null(), noResult)

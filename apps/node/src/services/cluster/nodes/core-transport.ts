@@ -1,7 +1,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
 import type { ClusterNode } from '../../../cluster/cluster-node.ts'
-import { demandFeature, memberCall } from '../../../data/calls/definition.ts'
+import { memberCall } from '../../../data/calls/definition.ts'
 import type { NodeCalls, NodeRef } from '../../../data/calls/node-calls.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
 import type { Part } from '../../../data/part.ts'
@@ -70,7 +70,6 @@ export class CoreTransport implements Part {
         'conflict',
         `The node ${node.name} is a relay, which cannot be managed from another node. Configure it on its own machine.`,
       )
-    if (edge.isRelay) demandFeature(edge, 'relayCalls')
     if (edge.key === null) throw unreachable(node, 'it has not joined yet')
     if (edgeCalls.has(edge.id) || edge.node === null || edge.node === folder.identity.nodeId)
       return await edgeCalls.call(node, call)

@@ -57,11 +57,9 @@ const checkCall = memberCall(
     obstacleText: optionalNodeText,
     isInUse: z.boolean(),
   }),
-  { feature: 'sharedAddress', timeoutMs: 15_000 },
+  { timeoutMs: 15_000 },
 )
-const testCall = memberCall('shared-address.test', z.object({ id: z.uuid() }), noResult, {
-  feature: 'sharedAddress',
-})
+const testCall = memberCall('shared-address.test', z.object({ id: z.uuid() }), noResult)
 
 interface Options
   extends Omit<ParticipantOptions, 'nodeId' | 'keepalived' | 'isOtherWritable' | 'isIsolated'> {

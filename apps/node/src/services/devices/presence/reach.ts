@@ -2,7 +2,7 @@
 import { type UnreachableReason, unreachableReasons } from '@holdfast/api/contract/reach'
 import type { Clock } from '../../../platform/clock.ts'
 import type { ChannelRecord, Directory } from '../../../state/directory.ts'
-import { forwardsPages, isServedAt } from '../../../state/edge-scope.ts'
+import { isServedAt } from '../../../state/edge-scope.ts'
 import { edgeOf, type ReportedConnection } from './connection-views.ts'
 import { pageClient } from './page-attendance.ts'
 
@@ -18,7 +18,7 @@ export function obstacleOf(
   if (connection.isolated) return 'no-quorum'
   const edge = edgeOf(directory, connection)
   if (edge === undefined || channel === undefined || isServedAt(directory, edge, channel)) return null
-  return connection.pager && forwardsPages(directory, edge) ? null : 'not-replicated'
+  return connection.pager ? null : 'not-replicated'
 }
 
 /** Why none of these connections can sound; null: one can. */

@@ -17,7 +17,7 @@ export const downloadsPerReport = 500
 const fileId = z.string().regex(/^f_[0-9a-z]{20}$/)
 
 export const requestSchema = z.discriminatedUnion('t', [
-  /** Downloads that the cache served. Edge nodes before 0.5.0 also send empty reports. */
+  /** Downloads that the cache served. */
   z.object({
     t: z.literal('report'),
     downloads: z

@@ -16,7 +16,6 @@ import { splitFiles } from '../../../edge/outbox/split-files.ts'
 import { backoffMs } from '../../../platform/jobs/backoff.ts'
 import { mayRead } from '../../../state/conversation.ts'
 import type { PersonRecord } from '../../../state/directory.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { encodeOperation, isUrgent, type Operation } from '../../../state/operations/codec.ts'
 import type { CachedFile } from './cache-index.ts'
 import type { CoreClient } from './core-client.ts'
@@ -123,7 +122,7 @@ export class QueuedFiles implements Attachments {
     const { directory } = this.#o.core
     if (!isUrgent(entry) || this.#pinned(entry).length === 0) return null
     const author = directory.peopleByNo.get(entry.personNo)
-    if (author === undefined || !coreSupports(directory, 'splitMessages')) return null
+    if (author === undefined) return null
     // `needsLink` has held the whole message.
     this.#hold(entry, false)
     return splitFiles(entry, author.id)

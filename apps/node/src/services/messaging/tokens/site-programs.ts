@@ -4,7 +4,6 @@ import type { WireRecord } from '../../../edge/link/protocol.ts'
 import { columnsOf } from '../../../edge/link/replicated-tables.ts'
 import { may } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord, SessionRecord } from '../../../state/directory.ts'
-import { supports } from '../../../state/feature-gates.ts'
 import { assignedChannels } from '../../../state/program-channels.ts'
 import { type SettingKey, scopeOf } from '../../../state/settings/table.ts'
 import { hasRingingRule, siteAlertRules } from '../../../state/site-alert-rules.ts'
@@ -17,7 +16,6 @@ export const isPostingProgram = ({ can }: Pick<PersonRecord, 'can'>): boolean =>
 
 export interface SiteProgramsOptions {
   edgeId: string
-  edgeVersion: () => string
   directory: Directory
   snmpUsers?: Pick<SnmpUsers, 'forEdge'> | undefined
   /** Whether the edge node replicates a channel and queues its messages. */
@@ -97,9 +95,9 @@ export class SitePrograms {
 
   /** Without the list of assigned channels, no change would report a device's removal from an unreplicated channel. */
   #routes(id: string): WireRecord[] {
-    const { directory, edgeVersion } = this.#o
+    const { directory } = this.#o
     const program = directory.people.get(id)
-    if (!program?.can?.includes('device') || !supports(edgeVersion(), 'deviceRoutes')) return []
+    if (!program?.can?.includes('device')) return []
     const value =
       directory.settings.has(`program.channels.${id}`) &&
       this.#postsAtSite(id) &&
@@ -114,8 +112,7 @@ export class SitePrograms {
   }
 
   #alertRules(): WireRecord[] {
-    const { directory, edgeId, edgeVersion, serves } = this.#o
-    if (!supports(edgeVersion(), 'siteAlertRules')) return []
+    const { directory, edgeId, serves } = this.#o
     const value = siteAlertRules(directory, edgeId, serves)
     if (JSON.stringify(value) === this.#sentAlertRules) return []
     this.#sentAlertRules = JSON.stringify(value)

@@ -11,7 +11,6 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { withTexts } from '@holdfast/api/contract/text-fields'
 import type { Config } from '../../../config/config.ts'
 import type { Authority } from '../../../data/authority.ts'
-import { demandFeature } from '../../../data/calls/definition.ts'
 import { randomToken } from '../../../platform/random.ts'
 import { callerActor } from '../../../state/commands.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
@@ -170,8 +169,6 @@ export class CertificateService implements CertificateApi {
 
   #writableScope(edge: string | undefined): string {
     const scope = this.#scope(edge)
-    const node = this.#o.directory.edges.get(scope)
-    if (node !== undefined) demandFeature(node, 'siteCertificates')
     this.#refuseFiles(scope)
     return scope
   }

@@ -20,11 +20,10 @@ export const deliverCall = nodeCall(
   'certificate.deliver',
   z.object({ certificate: validatedSchema.nullable() }),
   noResult,
-  { feature: 'siteCertificates' },
 )
 
 /**
- * On an edge node or gateway. The core may hold a certificate that an earlier release accepted, which must not replace a working one.
+ * On an edge node or gateway. The core's stored certificate may fail today's checks, and then must not replace a working one.
  * A refusal fails the core's delivery job, which raises the alert.
  */
 export function receive(

@@ -9,7 +9,6 @@ import type { Authority } from '../../../data/authority.ts'
 import type { Part, Status } from '../../../data/part.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { systemActor } from '../../../state/commands.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { siteNamesOf } from '../../../state/site-names.ts'
 import { type CertificateFile, readFiles } from './formats/read-files.ts'
 import { nameRules } from './name-rules.ts'
@@ -122,7 +121,7 @@ export class FileSource implements Part {
     const { directory, folder, proposer, siteCertificate } = this.#o
     const node = folder.identity.nodeId
     // Edge nodes are not listed: the core does not trust the names that they claim.
-    if (!directory.nodes.has(node) || !coreSupports(directory, 'siteCertificates')) return
+    if (!directory.nodes.has(node)) return
     const view = siteCertificate.local('files')?.view ?? null
     const reported = directory.settings.get('certificate.files')[node]
     if (view?.fingerprint !== reported?.fingerprint || view?.names.join() !== reported?.names.join())

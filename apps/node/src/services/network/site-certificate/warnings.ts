@@ -86,7 +86,7 @@ export function orderFindings(state: State, scope: string): Finding[] {
   ]
 }
 
-/** The clients that refuse an installed chain. Only an earlier release can have accepted one with a defect. */
+/** The clients that refuse an installed chain. An upload with such a defect is refused, but a stored chain can have one. */
 export function clientFindings(pem: string | undefined): Finding[] {
   const chain = caCertificates(pem ?? null)
   const [leaf] = chain

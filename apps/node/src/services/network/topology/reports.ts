@@ -24,7 +24,7 @@ const reportSchema = z.object({
   /** When the ways were tried, ms since 1970. */
   at: z.number().min(0),
   networks: z.array(z.string().max(64)).max(16),
-  /** Of its machine, of both families. Older nodes do not tell them. */
+  /** Of its machine, of both families. */
   addresses: z.array(z.string().max(64)).max(mostAddresses).default([]),
   /** Messages and changes that wait at an edge node for its line. */
   waiting: z.int().min(0),

@@ -11,7 +11,7 @@ import * as z from 'zod'
 import type { Config } from '../../../config/config.ts'
 import { readEnvironment } from '../../../config/env.ts'
 import type { Authority } from '../../../data/authority.ts'
-import { demandFeature, nodeCall, noInput, noResult } from '../../../data/calls/definition.ts'
+import { nodeCall, noInput, noResult } from '../../../data/calls/definition.ts'
 import type { NodeCalls, NodeRef } from '../../../data/calls/node-calls.ts'
 import type { CallHandlers } from '../../../data/calls/relay-calls.ts'
 import type { Part, Parts } from '../../../data/part.ts'
@@ -110,7 +110,7 @@ export function handleRelayMachine(calls: CallHandlers, clock: MachineOptions['m
 
 /** Network, time servers and power of any node's machine. */
 export function machinePart(options: MachineOptions): Part {
-  const { folder, directory, proposer, nodeCalls, config, logger } = options
+  const { folder, proposer, nodeCalls, config, logger } = options
   const operations = machineOperations(options)
   /** The latest network change that was requested through this node, by the ID of its target. */
   const changes = new Map<string, { id: string; token: string; caller: Caller; expiresMs: number }>()
@@ -157,11 +157,6 @@ export function machinePart(options: MachineOptions): Part {
     timeServers: ({ node }) => operations.timeServers(node, {}),
 
     async changeNetwork({ node, version, cards }, caller) {
-      if (cards.some((card) => (card.backups ?? card.searchDomains ?? card.clientId) !== undefined)) {
-        const target = nodeCalls.find(node).id
-        const known = directory.nodes.get(target) ?? directory.edges.get(target)
-        if (known !== undefined && target !== folder.identity.nodeId) demandFeature(known, 'networkBonds')
-      }
       const [id, token] = [randomToken(idBytes), randomToken(tokenBytes)]
       await submit(node, { do: 'network', id, version, cards }, caller)
       changes.set(nodeCalls.find(node).id, { id, token, caller, expiresMs: monotonicMs() + tokenLifeMs })
@@ -192,12 +187,8 @@ export function machinePart(options: MachineOptions): Part {
     power: ({ node, action }, caller) =>
       submit(node, { do: 'power', id: randomToken(idBytes), action }, caller),
 
-    async updateBootLoader({ node }, caller) {
-      const { id } = nodeCalls.find(node)
-      const known = options.directory.nodes.get(id) ?? options.directory.edges.get(id)
-      if (known !== undefined && id !== folder.identity.nodeId) demandFeature(known, 'bootLoaderUpdates')
-      await submit(id, { do: 'boot-loader', id: randomToken(idBytes) }, caller)
-    },
+    updateBootLoader: ({ node }, caller) =>
+      submit(node, { do: 'boot-loader', id: randomToken(idBytes) }, caller),
   }
   return { name: 'machine', api: { machine }, jobs: operations.jobs }
 }

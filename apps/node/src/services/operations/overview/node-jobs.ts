@@ -8,7 +8,7 @@ import type { JobRunner } from '../../../platform/jobs/job-runner.ts'
 
 export const jobsKind = 'jobs'
 const reportMs = 2000
-const listCall = nodeCall('jobs.list', noInput, nodeJobSchema.array(), { feature: 'jobListing' })
+const listCall = nodeCall('jobs.list', noInput, nodeJobSchema.array())
 
 /** The jobs of all processes of this node. */
 export class NodeJobs {

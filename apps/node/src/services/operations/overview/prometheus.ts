@@ -18,7 +18,7 @@ export interface PrometheusInput {
   exceeded: Readonly<Record<string, number>>
 }
 
-/** These quotas do not exist, but dashboards and alert rules written for 0.2.0 expect their series. */
+/** These quotas do not exist, but the manual promises their series, which are always 0. */
 const retiredBudgets = { lineHour: 0, lineMessages: 0, lineUrgent: 0, linePast: 0 }
 
 /** The node's numbers in Prometheus' text exposition format 0.0.4. */

@@ -2,7 +2,7 @@ import { diskKeyId, nodeSecuritySchema } from '@holdfast/api/contract/security'
 import * as z from 'zod'
 import { nodeCall, noInput, noResult } from '../../../data/calls/definition.ts'
 
-const options = { feature: 'securityReport', reachesRelays: true } as const
+const options = { reachesRelays: true } as const
 const recoveryKey = z.string().regex(/^\d{6}(-\d{6}){7}$/)
 
 export const factsCall = nodeCall('security.facts', noInput, nodeSecuritySchema, options)

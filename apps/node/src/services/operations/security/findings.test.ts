@@ -72,9 +72,9 @@ test.each([
   },
 )
 
-test('an older node is unknown and needs an update', () => {
-  expect(nodeFindings({ state: 'unsupported', facts: null }, { now: 0, isBehind: true })).toMatchObject([
-    { check: 'report', level: 'unknown', summary: expect.stringContaining('older version') },
+test('an older node that does not answer is unknown and needs an update', () => {
+  expect(nodeFindings({ facts: null }, { now: 0, isBehind: true })).toMatchObject([
+    { check: 'report', level: 'unknown', summary: expect.stringContaining('did not answer') },
     { check: 'version', level: 'warning' },
   ])
 })

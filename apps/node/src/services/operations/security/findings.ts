@@ -139,20 +139,14 @@ function siteCertificateVerdict(facts: NodeSecurity, warnings: Text[]): Verdict 
   )
 }
 
-const missingReport = {
-  unreachable: unknown(
-    msg`The node did not answer, so its security state is unknown.`,
-    msg`Check its power and network.`,
-  ),
-  unsupported: unknown(
-    msg`The node runs an older version, so its security state is unknown.`,
-    msg`Update the node.`,
-  ),
-}
+const missingReport = unknown(
+  msg`The node did not answer, so its security state is unknown.`,
+  msg`Check its power and network.`,
+)
 
 /** @param isBehind another node of the facility has a newer version */
 export function nodeFindings(
-  { state, facts }: Pick<SecurityNode, 'state' | 'facts'>,
+  { facts }: Pick<SecurityNode, 'facts'>,
   {
     now,
     isBehind,
@@ -164,7 +158,7 @@ export function nodeFindings(
     : info(msg`Holdfast does not look for new releases.`, msg`Compare this version with the latest release.`)
   if (facts === null)
     return findings<NodeCheck>([
-      ['report', missingReport[state === 'unsupported' ? state : 'unreachable']],
+      ['report', missingReport],
       ['version', isBehind ? version : unknown(msg`This is the last known version.`)],
     ])
   return findings<NodeCheck>([

@@ -17,7 +17,6 @@ import { version } from '../../../platform/version.ts'
 import { compareVersions, isVersion } from '../../../platform/versions.ts'
 import { within } from '../../../platform/within.ts'
 import { callerActor } from '../../../state/commands.ts'
-import { coreSupports, supports } from '../../../state/feature-gates.ts'
 import type { EdgeAlertChanges } from '../alerts/edge-alerts.ts'
 import { diskKeyCall, factsCall, markSavedCall } from './calls.ts'
 import { facilitySecurity } from './facility-security.ts'
@@ -88,7 +87,6 @@ export class SecurityService implements Part, SecurityApi {
       await this.#audit(node, 'shown', caller)
       keys.push({ node: node.name, nodeId: node.id, recoveryKey, keyId: keyIdOf(recoveryKey) })
     }
-    // Older versions have no recovery keys.
     const unreachable = answers.filter(({ state }) => state === 'unreachable').map(({ node }) => node.name)
     return { keys, unreachable }
   }
@@ -112,11 +110,7 @@ export class SecurityService implements Part, SecurityApi {
   }
 
   async #audit({ id, name }: NodeRef, event: 'shown' | 'saved', caller: Caller): Promise<void> {
-    const { directory, proposer } = this.#o
-    const actor = callerActor(caller)
-    if (coreSupports(directory, 'securityReport'))
-      await proposer.propose('node.diskKey', actor, { node: id, name, event })
-    else await proposer.propose('settings.node', actor, { node: id, settings: { diskKey: event } })
+    await this.#o.proposer.propose('node.diskKey', callerActor(caller), { node: id, name, event })
   }
 
   /** Core nodes, then the sites that have joined. Gateways come and go with the load, so only connected ones count. */
@@ -142,7 +136,6 @@ export class SecurityService implements Part, SecurityApi {
   }
 
   async #ask<Value>(node: KnownNode, call: NodeCall<Record<string, never>, Value>): Promise<Answer<Value>> {
-    if (!supports(node.version, 'securityReport')) return { node, state: 'unsupported', value: null }
     let answer: Answer<Value> = { node, state: 'unreachable', value: null }
     const asking = this.#o.nodeCalls.call(call, node.id, {}).then(
       (value) => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Place, StateFrame } from '../../../../edge/link/protocol.ts'
+import type { StateFrame } from '../../../../edge/link/protocol.ts'
 import { Replica } from '../../../../edge/replica/replica.ts'
 import { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
 import { systemActor } from '../../../../state/commands.ts'
@@ -23,7 +23,7 @@ function site() {
     return (core.apply([command]).outcomes[0] as { value: { seq: number } }).value.seq
   }
   /** Opens a link and drains it. @returns the kinds of the alarm records that it carried */
-  const connect = (place: Partial<Place> = {}): string[] => {
+  const connect = (): string[] => {
     const { directory } = core.machine
     const record = {
       id: 'e',
@@ -35,10 +35,10 @@ function site() {
     }
     directory.edges.set('e', { ...record, line: { hourlyKb: { marks: null } } } as never)
     const replicator = new Replicator({
-      ...{ edgeId: 'e', feed: new Feed(core.db, directory), log: core.machine, directory, version: '0.3.0' },
+      ...{ edgeId: 'e', feed: new Feed(core.db, directory), log: core.machine, directory, version: 'v' },
       ...{ clock: { now: () => 10_000 }, isTextUsedUp: () => false },
     })
-    replicator.begin({ ...replica.place(), ...place })
+    replicator.begin(replica.place())
     const frames: StateFrame[] = []
     for (const kind of ['text', 'marks'] as const)
       for (let frame = replicator.next(kind, 1e6); frame; frame = replicator.next(kind, 1e6))
@@ -59,10 +59,10 @@ test('a full copy has the open and the newest alarms', () => {
   perform(2, { t: 'acknowledge', seq: open })
   for (let n = 0; n < copiedAlarms + 5; n++) perform(1, { t: 'cancelAlarm', seq: perform(1, { ack }) })
   perform(1, { ack }, 2)
-  connect({ edgeVersion: undefined })
+  connect()
   expect(rows.open()).toMatchObject([{ channelNo: 1, seq: open, taken: { personNo: 2 } }])
   expect(rows.newest(1, 0, 100)).toHaveLength(copiedAlarms + 1)
-  expect(connect({ edgeVersion: undefined })).toEqual([])
+  expect(connect()).toEqual([])
 })
 
 test('a further acknowledgement costs one record, and retention removes the alarm at the site', () => {

@@ -51,14 +51,3 @@ test('an edge node gets only its own mutes and the ringing rules of its channels
   core.control('alert.removeRule', { version: 3, id: 'ar_0' })
   expect(alertSettings(edge)).toEqual([])
 })
-
-test('an edge node of 0.3.0 gets the rules after its update', () => {
-  using core = facility()
-  using edge = new TestEdge(core)
-  const place = edge.state.place.bind(edge.state)
-  edge.state.place = () => ({ ...place(), edgeVersion: undefined })
-  expect(alertSettings(edge)).toEqual([])
-  edge.cut()
-  edge.state.place = place
-  expect(alertSettings(edge)).toEqual(['alerts.site'])
-})

@@ -64,14 +64,11 @@ test("an edge node's memory and rows have the core's members, however slowly it 
 })
 
 test.each([
-  { gets: 'only the changed member', version: {}, later: 0, members: [anna] },
-  { gets: 'the whole list if it is older', version: { edgeVersion: '0.3.0' }, later: 0 },
-  { gets: 'the whole list if it is too far behind', version: {}, later: maxJournalChanges },
-])('an edge node gets $gets', ({ version, later, members }) => {
+  { gets: 'only the changed member', later: 0, members: [anna] },
+  { gets: 'the whole list if it is too far behind', later: maxJournalChanges },
+])('an edge node gets $gets', ({ later, members }) => {
   using core = facility()
   using edge = new TestEdge(core)
-  const place = { ...edge.state.place(), ...version }
-  edge.state.place = () => place
   edge.follow(100)
   edge.effects.length = 0
   core.control('channel.removeMembers', { id: channel, members: [anna], groups: [] })

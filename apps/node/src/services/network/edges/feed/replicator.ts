@@ -1,21 +1,11 @@
 import type { LineClass } from '@holdfast/api/contract/edges'
-import {
-  type Answer,
-  edgeVersionOf,
-  lacksColumns,
-  type Place,
-  type StateFrame,
-  type WireEntries,
-  type WireRecord,
-} from '../../../../edge/link/protocol.ts'
-import { columnsOf, replicated } from '../../../../edge/link/replicated-tables.ts'
+import type { Answer, Place, StateFrame, WireEntries, WireRecord } from '../../../../edge/link/protocol.ts'
+import { replicated } from '../../../../edge/link/replicated-tables.ts'
 import type { Log } from '../../../../log/log.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import type { ChannelRecord, Directory, EdgeRecord } from '../../../../state/directory.ts'
-import { withoutCovers } from '../../../../state/duty/roles.ts'
 import { isInScope } from '../../../../state/edge-scope.ts'
 import type { MovedMark } from '../../../../state/effects.ts'
-import { supports } from '../../../../state/feature-gates.ts'
 import { channelNoOf, seqOf } from '../../../../state/keys.ts'
 import type { MarkRow } from '../../../../state/mark-row.ts'
 import { keyOf } from '../../../../state/record-key.ts'
@@ -76,7 +66,6 @@ export class Replicator {
   readonly #profiles: ProfileFeed
   readonly #alarms: AlarmRecords
   readonly #members: MemberDeltas
-  #edgeVersion = ''
   /** The edge node's heads of channels that are empty there or have returned to its scope, until their backfill starts. */
   readonly #dormant = new Map<number, number>()
   /** When the changes were looked at last, and the time before: `due` is about what happened in between. */
@@ -105,7 +94,7 @@ export class Replicator {
     this.#o = options
     this.sessions = new LinkSessions(options.edgeId)
     const serves = (channel: ChannelRecord) => !this.edge?.isGateway && this.#isInScope(channel)
-    this.#programs = new SitePrograms({ ...options, serves, edgeVersion: () => this.#edgeVersion })
+    this.#programs = new SitePrograms({ ...options, serves })
     this.#entries = new ChannelCursors(options)
     this.#members = new MemberDeltas(options.directory)
     this.#profiles = new ProfileFeed(options.feed)
@@ -122,13 +111,12 @@ export class Replicator {
     const { feed, log, directory, edgeId, version, clock } = this.#o
     const isKnown =
       place.version === version &&
-      !lacksColumns(place) &&
+      place.copiedFor === place.edgeVersion &&
       place.index <= log.index &&
       feed.knowsSince(place.branch, place.index)
     const since = isKnown ? place.index : -1
     this.#until = log.index
     this.#members.checkpoint()
-    this.#edgeVersion = edgeVersionOf(place)
     const isNew = place.index === 0 && place.heads.length === 0
     this.#looked = { at: clock.now(), before: isNew ? clock.now() : (place.at ?? 0) }
     this.#since = Math.max(0, since)
@@ -255,7 +243,7 @@ export class Replicator {
       if (kind === 'messages') this.#again.push(id)
       const channel = kind === 'channel' && this.#o.directory.channels.get(id)
       if (channel) found.push(...this.#programs.routesWith(channel))
-      records.push(...found.map((record) => forVersion(record, this.#edgeVersion)))
+      records.push(...found)
       left -= found.reduce((sum, record) => sum + sizeOf(record), 0)
     }
     this.#due.splice(0, taken)
@@ -285,7 +273,7 @@ export class Replicator {
     return {
       t: 'state',
       at: this.#o.clock.now(),
-      records: [forVersion(record, this.#edgeVersion)],
+      records: [record],
       index: this.#wholeIndex(),
     }
   }
@@ -333,8 +321,7 @@ export class Replicator {
 
   #records(kind: Exclude<Change['kind'], 'messages'>, id: string): WireRecord[] {
     const { feed, directory } = this.#o
-    const { since, scope } = replicated[kind]
-    if (since !== undefined && !supports(this.#edgeVersion, since)) return []
+    const { scope } = replicated[kind]
     if (kind === 'profile' || kind === 'picture') return this.#profiles.records(kind, id)
     if (isAlarmKind(kind)) return this.#alarms.records(kind, id)
     if (kind === 'channel') {
@@ -358,7 +345,7 @@ export class Replicator {
       if (session !== undefined && !this.sessions.has(session)) return this.#programs.token(session)
       if (session !== undefined && !this.#met.has(session.personId)) this.#meet(session.personId)
     }
-    if ((kind === 'channel' || kind === 'group') && supports(this.#edgeVersion, 'memberDeltas')) {
+    if (kind === 'channel' || kind === 'group') {
       const deltas = this.#members.take(kind, id)
       if (deltas !== null) return deltas
     }
@@ -483,15 +470,3 @@ export class Replicator {
 /** About what it takes on the line. */
 const sizeOf = (record: WireRecord): number =>
   record[0] === 'set_aside' ? recordBytes + record[1].join('').length / compression : recordBytes
-
-/** An edge node fails on a record with more columns than its version has. */
-function forVersion(record: WireRecord, edgeVersion: string): WireRecord {
-  if (record[0] !== 'gone' && record[0] !== 'left' && record[0] !== 'members')
-    record[1].length = columnsOf(record[0], edgeVersion).length
-  if (record[0] === 'setting' && !supports(edgeVersion, 'dutyCycles')) {
-    const [key, value] = record[1]
-    if (String(key).startsWith('duty.role.'))
-      record[1][1] = JSON.stringify(withoutCovers(JSON.parse(String(value))))
-  }
-  return record
-}

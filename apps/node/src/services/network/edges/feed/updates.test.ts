@@ -4,8 +4,7 @@ import { idOf, TestMachine } from '../../../../state/machine-fixture.ts'
 import { placeSchema } from '../link/link-handshake.ts'
 import { edgeId, inviteEdge, TestEdge } from './replicator-fixture.ts'
 
-const valuesOf030 = [idOf('p', 2), 'm1', idOf('c', 1), '**Pump 3**', 0, 1, 'far', null]
-const values = [...valuesOf030, 'markdown', '{"t":"send"}']
+const values = [idOf('p', 2), 'm1', idOf('c', 1), '**Pump 3**', 0, 1, 'far', null, 'markdown', '{"t":"send"}']
 
 /** A user who has signed in at the edge node has 1 undelivered message. */
 function facility(): TestMachine {
@@ -26,25 +25,22 @@ test('regression: an undelivered message has its format and operation at the edg
   expect(stored(edge)).toEqual([values])
 })
 
-test('an edge node of 0.3.0 receives its own columns, and 1 full copy after its update', () => {
+test('an edge node receives 1 full copy after its update', () => {
   using core = facility()
   using edge = new TestEdge(core)
   const place = edge.state.place.bind(edge.state)
   const store = vi.spyOn(edge.state, 'store')
-  const connect = (edgeVersion?: string) => {
+  const connect = (edgeVersion: string) => {
     edge.state.place = () => placeSchema.parse({ t: 'place', place: { ...place(), edgeVersion } }).place
     store.mockClear()
     edge.cut()
     edge.follow(100)
     return store.mock.calls.flat(2).flatMap(({ records = [] }) => records)
   }
-  expect(connect()).toContainEqual(['set_aside', valuesOf030])
-  expect(stored(edge)).toEqual([[...valuesOf030, null, null]])
-  expect(connect()).toEqual([])
-  connect('0.4.0')
-  expect(stored(edge)).toEqual([values])
-  expect(connect('0.4.0')).toEqual([])
-  expect(connect('0.4.1')).toEqual([])
+  for (const version of ['0.5.0', '0.6.0']) {
+    expect(connect(version)).toContainEqual(['set_aside', values])
+    expect(connect(version)).toEqual([])
+  }
 })
 
 test('regression: a full copy keeps the device with which a signed-out user signs in during an outage', () => {

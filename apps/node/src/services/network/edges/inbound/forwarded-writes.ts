@@ -19,7 +19,6 @@ import type {
   SessionRecord,
 } from '../../../../state/directory.ts'
 import { retentionDaysOf } from '../../../../state/facility-settings.ts'
-import { coreSupports } from '../../../../state/feature-gates.ts'
 import { isProvisional } from '../../../../state/keys.ts'
 import type { MarkRow } from '../../../../state/mark-row.ts'
 import { deviceSession } from '../../../../state/newest-token.ts'
@@ -403,7 +402,7 @@ export class ForwardedWrites {
   /** The sequence up to which the author of a queued edit knew the edits of its target; undefined: it cannot be checked. */
   #seenBy(writer: Writer | null, channelNo: number): number | undefined {
     const { firstHead, nameAt } = this.#o
-    // An edit that 0.2.0 queued names no revision.
+    // Without a recorded revision, the head that the site has reported is the best bound.
     if (writer?.revision === undefined) return firstHead?.(channelNo)
     const { seq, name } = writer.revision
     // After a rollback, the sequence may belong to another entry.
@@ -418,7 +417,7 @@ export class ForwardedWrites {
   ): Promise<void> {
     const { directory, conversations, has, wasThere, setAside } = this.#o
     const answer = (error: HoldfastError) => settled(error, { seq: 0 }, 0)
-    const { name, channelNo, personNo, clientId: id, target, body, files } = operation
+    const { name, channelNo, personNo, clientId: id, target, body } = operation
     const from = writer ? directory.people.get(writer.person) : directory.peopleByNo.get(personNo)
     if (from === undefined) this.#o.onUnknown?.()
     if (from === undefined && writer !== null) return answer(new HoldfastError('conflict', unknownWriter))
@@ -439,8 +438,7 @@ export class ForwardedWrites {
     const purpose = operations[name].revises
       ? `It was to replace ${target ? `message ${target}` : 'a queued message'}. `
       : ''
-    const losesFiles = files && !coreSupports(directory, 'undeliveredOperations')
-    const reason = purpose + refusal.message + (losesFiles ? withoutFiles : '')
+    const reason = purpose + refusal.message
     let valid: Operation
     try {
       // Nothing is kept that no client could have sent.
@@ -490,8 +488,6 @@ const isHeartbeatAlarm = (
 /** The ids of the author and the peer, if the edge node opened the channel during an outage. */
 const provisionalPair = (channelNo: number, writer: Writer | null): [string, string] | null =>
   isProvisional(channelNo) && writer?.peer ? [writer.person, writer.peer] : null
-
-const withoutFiles = ' Only its text is kept; send its files again.'
 
 const putOff = ({ code, message }: HoldfastError) =>
   new HoldfastError(code, message, { retryAfterMs: putOffMs })

@@ -63,7 +63,6 @@ function startHome(failure?: HoldfastError, isGateway = false) {
     commands: unknown[],
     writtenAt: number | null = 5,
     writer: Writer | null = null,
-    acceptsTexts = false,
   ): Promise<Answer[]> {
     const [socket, settings] = [new CourierSocket(), () => lineSettings.parse({})]
     const follower = new Replicator({
@@ -74,7 +73,6 @@ function startHome(failure?: HoldfastError, isGateway = false) {
     const line = new EdgeLink({
       ...{ socket, wire: socket, settings, clock, follower, log, logger, certify: () => Promise.reject() },
       ...{ streams: new LinkStreams({ wake: () => {} }), usage: new LinkUsage(clock, settings) },
-      acceptsTexts,
       speakers: forwardedWritesFor(home, edge, { remote: '', has: () => true, isGateway }),
     })
     async function* said(): AsyncGenerator<EdgeFrame> {
@@ -94,11 +92,10 @@ function startHome(failure?: HoldfastError, isGateway = false) {
   return { machine, budgets, bring, setAside }
 }
 
-test('only an edge node that accepts texts gets a fifth element in a refusal', async () => {
+test('a refusal carries its text as an ID with values', async () => {
   const { bring } = startHome(new HoldfastError('conflict', msg`Message ${99} was deleted.`))
   const refusal = [1, 'conflict', 'Message 99 was deleted.', null]
-  expect(await bring([allowed('old')], null)).toEqual([refusal])
-  expect(await bring([allowed('new')], null, null, true)).toEqual([
+  expect(await bring([allowed('new')], null)).toEqual([
     [...refusal, { id: 'Message {0} was deleted.', values: [99] }],
   ])
 })

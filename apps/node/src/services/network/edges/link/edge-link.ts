@@ -45,8 +45,6 @@ export interface EdgeLinkOptions {
   /** Absent if the edge node gets no forwarded pages. */
   pagers?: PagerLink | undefined
   unstored?: Pick<UnstoredFeed, 'take'>
-  /** Whether the edge node's version accepts a `NodeText` in a refusal. */
-  acceptsTexts?: boolean
   log: Pick<Log, 'index' | 'readIndex'>
   certify: (request: EdgeCertify) => Promise<EdgeCertificate>
   logger: Logger
@@ -232,7 +230,7 @@ export class EdgeLink {
 
   #refuse(n: number, { code, message, retryAfterMs, text }: HoldfastError): void {
     const refusal = [n, code, message, retryAfterMs] as const
-    this.#answer(text && this.#o.acceptsTexts ? [...refusal, text] : [...refusal], null)
+    this.#answer(text ? [...refusal, text] : [...refusal], null)
   }
 
   #answer(answer: Answer, about: About): void {

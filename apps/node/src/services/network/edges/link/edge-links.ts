@@ -9,7 +9,7 @@ import { type BundleSource, LinkStreams, type SiteLink } from '../../../../edge/
 import { LinkUsage } from '../../../../edge/link/link-usage.ts'
 import type { PagerLink, PagerLinkOptions } from '../../../../edge/link/pager-requests.ts'
 import type { EdgeFrame, StateFrame } from '../../../../edge/link/protocol.ts'
-import { edgeVersionOf, heartbeatsKind } from '../../../../edge/link/protocol.ts'
+import { heartbeatsKind } from '../../../../edge/link/protocol.ts'
 import { type MeteredLink, quotaAlertsJob } from '../../../../edge/link/quota-alerts.ts'
 import type { Log } from '../../../../log/log.ts'
 import { noChanges } from '../../../../log/settle.ts'
@@ -20,8 +20,8 @@ import { throughEdge } from '../../../../platform/networks.ts'
 import type { VersionGuard } from '../../../../platform/version-window.ts'
 import { systemActor } from '../../../../state/commands.ts'
 import type { EdgeRecord } from '../../../../state/directory.ts'
-import { supports } from '../../../../state/feature-gates.ts'
 import type { DpopVerifier } from '../../../../trust/dpop.ts'
+import { courierEdgeVersion } from '../../../../upgrade/courier-place.ts'
 import type { Heartbeats } from '../../../alarms/heartbeats/heartbeats.ts'
 import type { UnstoredAlarms } from '../../../alarms/runtime/unstored/unstored-alarms.ts'
 import type { EdgeCalls } from '../../../cluster/nodes/edge-calls.ts'
@@ -211,7 +211,8 @@ export class EdgeLinks implements Part {
    * @throws HoldfastError `forbidden` when it is none of the facility's
    */
   async *carried(edgeId: string, frames: AsyncGenerator<unknown>): AsyncGenerator<StateFrame> {
-    const { place } = placeSchema.parse((await frames.next()).value)
+    const first: unknown = (await frames.next()).value
+    const { place } = placeSchema.parse(first)
     await this.#catchUp()
     const edge = this.#o.directory.edges.get(edgeId)
     async function* said(): AsyncGenerator<EdgeFrame> {
@@ -227,11 +228,11 @@ export class EdgeLinks implements Part {
     if (edge.key === null || edge.isRelay) throw notOurs()
     // The messages of every release are imported. `coreCourier` withholds the reply from a node that is too old.
     // A node with a link may have been updated since it wrote the file.
-    const version = edge.node === null ? edgeVersionOf(place) : edge.version
+    const version = edge.node === null ? courierEdgeVersion(first) : edge.version
     this.#o.versionGuard.check(edge.id, { name: edge.name, version })
     const socket = new CourierSocket()
     const usage = new LinkUsage(this.#o.clock, () => lineSettings.parse({}))
-    const { line } = this.#open(socket, edge, { remote: 'courier', wire: socket, usage })
+    const { line } = this.#open(socket, edge, { remote: 'courier', wire: socket, usage, isCourier: true })
     // There it hears of what is committed meanwhile.
     const key = `courier ${edge.id}`
     this.#links.set(key, { line, socket })
@@ -253,11 +254,7 @@ export class EdgeLinks implements Part {
   async #follow({ socket, edge, version, remote, wire, place }: AuthenticatedLink): Promise<void> {
     const { directory, log, logger, clock, alerts, folder, presence, typing, topology } = this.#o
     const isSite = !edge.isRelay && !edge.isGateway
-    const isReadOnly =
-      isSite &&
-      this.#o.isReadOnlyMember() &&
-      supports(version, 'readOnlyLinks') &&
-      this.#feed.sharedWith(place.branch) === null
+    const isReadOnly = isSite && this.#o.isReadOnlyMember() && this.#feed.sharedWith(place.branch) === null
     // Relays and gateways serve reads from a read-only node too.
     if (isSite && !isReadOnly) await this.#catchUp()
     else if (!isSite && place.index > log.index) await log.readIndex()
@@ -275,9 +272,8 @@ export class EdgeLinks implements Part {
       this.#relays.open(link, () => directory.edges.has(edge.id) && void met(false))
       return
     }
-    const hasScope = edge.channels !== null || edge.groups !== null
-    const forwardsPages = hasScope && supports(version, 'forwardedPages')
-    const { line, streams } = this.#open(socket, edge, { remote, wire, usage, forwardsPages, version })
+    const forwardsPages = edge.channels !== null || edge.groups !== null
+    const { line, streams } = this.#open(socket, edge, { remote, wire, usage, forwardsPages })
     if (isReadOnly) {
       // Under its own key, because the site does not count as connected.
       const key = `read-only ${edge.id}`
@@ -362,18 +358,16 @@ export class EdgeLinks implements Part {
       wire,
       usage,
       forwardsPages,
-      version,
+      isCourier,
     }: {
       remote: string
       wire: Wire
       usage: LinkUsage
       forwardsPages?: boolean
-      /** Absent for a courier. */
-      version?: string
+      isCourier?: boolean
     },
   ): { line: EdgeLink; streams: LinkStreams } {
     const { directory, log, clock, logger, serve, files, bundles } = this.#o
-    const worksReadOnly = version !== undefined && supports(version, 'readOnlyLinks')
     const isTextUsedUp = () => usage.isUsedUp('text')
     const follower = new Replicator({
       ...this.#o,
@@ -402,7 +396,7 @@ export class EdgeLinks implements Part {
     const speakers = forwardedWritesFor(this.#o, edge, {
       remote,
       isGateway: edge.isGateway,
-      ...(edge.isGateway && worksReadOnly && { onUnrecorded }),
+      ...(edge.isGateway && !isCourier && { onUnrecorded }),
       has: (no) => follower.has(no),
       firstHead: (no) => follower.firstHeads.get(no),
     })
@@ -426,12 +420,11 @@ export class EdgeLinks implements Part {
       speakers,
       pagers,
       unstored,
-      acceptsTexts: version !== undefined && supports(version, 'nodeTexts'),
       log,
       logger,
       certify: (value) => this.registry.renew(value, edge.id),
     })
-    if (worksReadOnly)
+    if (!isCourier)
       socket.once(
         'close',
         this.#o.unstored.follow((list) => unstored.update(list) && line.wake()),

@@ -17,7 +17,7 @@ test('a site that is too old is refused as in an outage, with an alert, and is a
   const key = await deviceKeyOf(await generateKeyPair({ extractable: false }))
   const [alerts, logger] = [new Alerts(clock), createLogger({ level: 'silent' })]
   const handshake = new LinkHandshake({
-    ...{ clock, logger, version: '0.5.0', versionGuard: new VersionGuard('0.5.0', alerts, logger) },
+    ...{ clock, logger, version: '0.6.0', versionGuard: new VersionGuard('0.6.0', alerts, logger) },
     budgets: { hold: () => () => {} },
     directory: { edges: new Map([['e_1', { id: 'e_1', name: 'pier', key: key.thumbprint }]]) } as Directory,
     dpop: new DpopVerifier(clock, () => null),
@@ -36,7 +36,7 @@ test('a site that is too old is refused as in an outage, with an alert, and is a
   async function follow(version: string, signer = key) {
     const socket = new WebSocket(`ws://${address}`)
     const hello = JSON.parse(String(await once(socket, 'message').then(([data]) => data)))
-    expect(hello.version).toBe('0.5.0')
+    expect(hello.version).toBe('0.6.0')
     const proof = await signer.proof({ htm: 'GET', htu: `https://${address}`, nonce: hello.nonce })
     socket.send(JSON.stringify({ t: 'follow', edge: 'e_1', version, proof }))
     const [answer] = await Promise.race([once(socket, 'close'), once(socket, 'message')])
@@ -45,10 +45,10 @@ test('a site that is too old is refused as in an outage, with an alert, and is a
   }
 
   const otherKey = await deviceKeyOf(await generateKeyPair({ extractable: false }))
-  expect([await follow('0.2.0', otherKey), alerts.list()]).toEqual([closeCodes.revoked, []])
-  expect(await follow('0.2.0')).toBe(closeCodes.shuttingDown)
+  expect([await follow('0.4.0', otherKey), alerts.list()]).toEqual([closeCodes.revoked, []])
+  expect(await follow('0.4.0')).toBe(closeCodes.shuttingDown)
   expect(alerts.list()).toMatchObject([
-    { code: 'version-gap', message: expect.stringContaining('pier runs version 0.2.0, which is too old') },
+    { code: 'version-gap', message: expect.stringContaining('pier runs version 0.4.0, which is too old') },
   ])
-  expect([await follow('0.3.0'), alerts.list()]).toEqual([{ t: 'known' }, []])
+  expect([await follow('0.5.0'), alerts.list()]).toEqual([{ t: 'known' }, []])
 })

@@ -39,7 +39,6 @@ const followSchema = z.object({
   version: z.string().max(40),
   proof: z.string().max(4096),
 })
-/** Unknown fields are dropped, such as `pasts` in a courier file of 0.2.0. */
 export const placeSchema = z.object({
   t: z.literal('place'),
   place: z.object({
@@ -50,7 +49,6 @@ export const placeSchema = z.object({
     at: z.number().optional(),
     edgeVersion: z.string().max(40).optional(),
     copiedFor: z.string().max(40).optional(),
-    anyKind: z.boolean().optional(),
     profiles: z
       .object({ isEmpty: z.boolean(), missingPictures: z.array(z.string().max(64)).max(mostMissingPictures) })
       .optional(),

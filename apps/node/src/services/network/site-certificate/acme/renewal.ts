@@ -1,6 +1,7 @@
 import { createPrivateKey } from 'node:crypto'
 import { TextError, textOfError } from '@holdfast/api/contract/errors'
 import { inEnglish, joinTexts, msg } from '@holdfast/api/contract/node-text'
+import { nodeTextFor } from '@holdfast/api/contract/node-text-schema'
 import { oneLine } from '@holdfast/api/contract/printable'
 import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Authority } from '../../../../data/authority.ts'
@@ -11,7 +12,6 @@ import { Job } from '../../../../platform/jobs/job.ts'
 import { sentence } from '../../../../platform/sentence.ts'
 import { asNodeText } from '../../../../platform/texts.ts'
 import { systemActor } from '../../../../state/commands.ts'
-import { storableText } from '../../../../state/feature-gates.ts'
 import { isRestoreDrill } from '../../../../state/restore-drill.ts'
 import { type AcmeState, coreScope } from '../../../../state/site-certificate.ts'
 import { belongsTo, siteCertificateOf } from '../../../../state/site-names.ts'
@@ -111,7 +111,7 @@ export class AcmeRenewal implements Part {
           scope,
           acmeId: acme.id,
           error,
-          errorText: storableText(directory, error, text),
+          errorText: nodeTextFor(error, text),
         })
     }
   }

@@ -29,9 +29,7 @@ const challengeSet = z.object({
 type ChallengeSet = z.output<typeof challengeSet>
 export type Challenge = ChallengeSet['challenges'][number]
 
-export const challengeCall = nodeCall('certificate.challenges', challengeSet, noResult, {
-  feature: 'siteCertificates',
-})
+export const challengeCall = nodeCall('certificate.challenges', challengeSet, noResult)
 
 export class ChallengeResponder {
   readonly #host: string

@@ -11,7 +11,6 @@ import { ensureDir, syncFolder } from '../../../../platform/files.ts'
 import { removeGently } from '../../../../platform/gentle-removal.ts'
 import { isBeingTested } from '../../../../state/apply/backup.ts'
 import type { Directory } from '../../../../state/directory.ts'
-import { supports } from '../../../../state/feature-gates.ts'
 import { lengthOfAll, readParts } from '../backup-files.ts'
 import { copyPrefix } from '../format.ts'
 import { type RemoteFile, type RemoteFolder, targetFullText } from './remote-folder.ts'
@@ -35,7 +34,7 @@ const listing = z.array(z.object({ name: z.string(), bytes: z.number() }))
 const receiveCall = nodeCall('backups.receive', requestSchema, listing)
 const rangeSchema = z.object({ name, start: z.int().min(0), bytes: z.int().min(1).max(rangeBytes) })
 /** The receiver reads its copy, so that the link does not carry it twice. */
-const hashCall = nodeCall('backups.hash', rangeSchema, z.string(), { feature: 'backupReadBack' })
+const hashCall = nodeCall('backups.hash', rangeSchema, z.string())
 
 interface NodeFoldersOptions {
   nodeCalls: NodeCalls
@@ -48,7 +47,7 @@ export const backupFolderOf = ({ folder, config }: Omit<NodeFoldersOptions, 'nod
 
 /** Lets this node receive copies, and returns the function that opens another node's folder. */
 export function defineNodeFolders(
-  options: NodeFoldersOptions & { directory: Pick<Directory, 'nodes' | 'edges' | 'settings'> },
+  options: NodeFoldersOptions & { directory: Pick<Directory, 'nodes' | 'settings'> },
 ): (node: string, signal: AbortSignal) => RemoteFolder {
   const call = options.nodeCalls.handle(receiveCall, async (request) => {
     // The sender prunes a copy that is being tested after its next backup.
@@ -75,10 +74,6 @@ export function defineNodeFolders(
           }
       },
       async matches(name, content) {
-        const { id } = options.nodeCalls.find(node)
-        const { version } = options.directory.nodes.get(id) ?? options.directory.edges.get(id) ?? {}
-        // An older node's copy is checked only by size.
-        if (!supports(version ?? '', 'backupReadBack')) return true
         for (let start = 0, length = lengthOfAll(content); start < length; start += rangeBytes) {
           signal.throwIfAborted()
           const bytes = Math.min(rangeBytes, length - start)

@@ -20,7 +20,7 @@ const partCall = memberCall(
   'update.site-part',
   z.object({ file: z.string().max(40), offset: z.int().min(0).max(maxBundleBytes) }),
   partAnswer,
-  { timeoutMs: partMs, feature: 'siteUpdates' },
+  { timeoutMs: partMs },
 )
 
 export const missingBundle = () =>

@@ -4,7 +4,6 @@ import type { Authority } from '../../../../data/authority.ts'
 import { backoffMs } from '../../../../platform/jobs/backoff.ts'
 import { systemActor } from '../../../../state/commands.ts'
 import type { EdgeRecord } from '../../../../state/directory.ts'
-import { supports } from '../../../../state/feature-gates.ts'
 import {
   afterReport,
   hasExpired,
@@ -51,7 +50,7 @@ export class SiteSync {
     const { directory, edgeCalls, sender, clock } = this.#o
     for (const id of this.#schedules.keys()) if (!directory.edges.has(id)) this.#schedules.delete(id)
     for (const edge of directory.edges.values()) {
-      if (edge.isGateway || !edgeCalls.has(edge.id) || !supports(edge.version, 'siteUpdates')) continue
+      if (edge.isGateway || !edgeCalls.has(edge.id)) continue
       const { update } = directory.settings.get(siteKey(edge.id))
       const order = update && this.#orderOf(update)
       const offset = sender.offsetOf(edge.id)

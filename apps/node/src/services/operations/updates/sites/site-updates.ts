@@ -4,7 +4,6 @@ import { join } from 'node:path'
 import type { Caller } from '@holdfast/api/contract/calls'
 import type { EdgeView } from '@holdfast/api/contract/edges'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { features } from '@holdfast/api/contract/features'
 import { msg } from '@holdfast/api/contract/node-text'
 import type {
   SiteBundleView,
@@ -29,7 +28,6 @@ import { sentence } from '../../../../platform/sentence.ts'
 import { verbatim } from '../../../../platform/texts.ts'
 import { compareVersions, isVersion } from '../../../../platform/versions.ts'
 import { callerActor, systemActor } from '../../../../state/commands.ts'
-import { coreSupports } from '../../../../state/feature-gates.ts'
 import { siteKey } from '../../../../state/site-update.ts'
 import type { EdgeCalls } from '../../../cluster/nodes/edge-calls.ts'
 import { BundleStore } from '../bundle-store.ts'
@@ -98,8 +96,6 @@ export class SiteUpdates implements Part, SiteUpdatesApi {
   }
 
   async upload({ offset, data }: UpdateUpload): Promise<{ bytes: number }> {
-    if (!coreSupports(this.#o.directory, 'siteUpdates'))
-      throw new HoldfastError('conflict', `Update every core node to ${features.siteUpdates} or later first.`)
     this.#checks.forget()
     return { bytes: await this.#upload.append(offset, Buffer.from(data, 'base64')) }
   }
@@ -195,7 +191,7 @@ export class SiteUpdates implements Part, SiteUpdatesApi {
   #tick(): void {
     const { directory, leads, trial } = this.#o
     // A version on trial writes no audit events.
-    if (trial.closed !== null || !coreSupports(directory, 'siteUpdates')) return
+    if (trial.closed !== null) return
     this.#sync.tick()
     const findings = [...directory.edges.values()].flatMap((edge) => this.#failureOf(edge))
     this.#alerts.replace(leads() ? findings : [])

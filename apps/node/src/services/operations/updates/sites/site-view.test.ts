@@ -39,7 +39,7 @@ function view(change: {
       update: change.update ? { ...update, ...change.update } : null,
     },
     bundle: { ...bundle, ...change.bundle },
-    coreVersion: change.core ?? '0.7.0',
+    coreVersion: change.core ?? '0.6.0',
     nowMs: change.nowMs ?? 0,
   } as SiteFacts)
 }
@@ -55,7 +55,7 @@ test.each([
   [{ machine: { target: 'arm64' } }, 'no Debian package for arm64'],
   [{ machine: { installs: null, kind: 'container' } }, 'A container cannot'],
   [{ edge: { isGateway: true } }, 'A gateway cannot'],
-  [{ edge: { version: '0.3.0' } }, 'Update it once on its own machine, to 0.4.0'],
+  [{ edge: { version: '0.4.0' } }, 'Update it once on its own machine, to 0.5.0'],
   [{ edge: { version: '0.6.0' } }, 'has not reported'],
   [{ bundle: { minVersion: '0.6.0' } }, 'Send 0.6.0 first'],
   [{ bundle: { version: '0.5.0' } }, 'already runs 0.5.0'],
@@ -66,9 +66,9 @@ test.each([
 })
 
 test.each([
-  [{ update: {}, core: '0.5.9' }, null],
-  [{ update: {}, core: '1.0.0' }, null],
-  [{ update: {}, core: '0.4.0' }, 'Update the core first'],
+  [{ update: {}, core: '0.6.9' }, null],
+  [{ update: {}, core: '1.0.0' }, 'on its own machine'],
+  [{ update: {}, core: '0.5.9' }, 'Update the core first'],
   [{ update: { version: '1.0.0' } }, 'Update the core first'],
   [{ update: {}, edge: { state: 'cut' } }, 'link is down'],
   [{ update: { state: 'sending' } }, 'no bundle that is ready'],

@@ -1,10 +1,8 @@
 /** The rules for sending and installing, and a site as staff see it. */
 import type { EdgeView } from '@holdfast/api/contract/edges'
-import { features } from '@holdfast/api/contract/features'
 import type { SiteUpdateView, SiteView } from '@holdfast/api/contract/site-updates'
-import { isTooOld } from '../../../../platform/version-window.ts'
+import { isTooOld, oldestCompatible } from '../../../../platform/version-window.ts'
 import { compareVersions, isVersion } from '../../../../platform/versions.ts'
-import { supports } from '../../../../state/feature-gates.ts'
 import {
   expiredReason,
   hasExpired,
@@ -29,7 +27,7 @@ export function siteView({ edge, record, bundle, coreVersion, nowMs }: SiteFacts
   const machine = record.machine?.linkVersion === edge.version ? record.machine : null
   const update = record.update && updateView(record.update, edge, nowMs)
   const isConnected = edge.state === 'connected'
-  const unsupported = whyUnsupported(edge, machine)
+  const unsupported = whyUnsupported(edge, machine, coreVersion)
   return {
     id: edge.id,
     name: edge.name,
@@ -60,10 +58,12 @@ function updateView(update: SiteUpdate, { line }: SiteFacts['edge'], nowMs: numb
 function whyUnsupported(
   { isGateway, version }: SiteFacts['edge'],
   machine: SiteMachine | null,
+  coreVersion: string,
 ): string | null {
   if (isGateway) return 'A gateway cannot install bundles. Replace its container with the new image.'
-  if (!supports(version, 'siteUpdates'))
-    return `Version ${version} cannot receive updates from the core. Update it once on its own machine, to ${features.siteUpdates} or later.`
+  // The core refuses its link, which would carry the bundle.
+  if (isTooOld(version, coreVersion))
+    return `Version ${version} cannot receive updates from the core. Update it once on its own machine, to ${oldestCompatible(coreVersion)} or later.`
   if (machine?.installs !== null) return null
   return machine.kind === 'container'
     ? 'A container cannot install bundles. Replace it with the new image.'

@@ -27,6 +27,4 @@ export type SiteOrder = z.infer<typeof orderSchema>
 const reportSchema = z.object({ machine: siteMachineSchema, progress: siteProgressSchema.nullable() })
 export type SiteReport = z.infer<typeof reportSchema>
 
-export const syncCall = nodeCall('update.site', z.object({ order: orderSchema.nullable() }), reportSchema, {
-  feature: 'siteUpdates',
-})
+export const syncCall = nodeCall('update.site', z.object({ order: orderSchema.nullable() }), reportSchema)
