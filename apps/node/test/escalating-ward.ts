@@ -10,8 +10,8 @@ import { anna, any, ben, cara, facility } from './alarm-machine.ts'
 export const dayMs = 86_400_000
 
 /** Channel 1 escalates to channel 2. Ben is called Berg, Ida. */
-export function ward(version?: string) {
-  const f = facility(version)
+export function ward() {
+  const f = facility()
   const { machine, rows } = f
   const steps = [{ afterMs: 0, people: [], channels: [idOf('c', 2)], targets: [idOf('c', 2)] }]
   const setSteps = (value: object[]) =>

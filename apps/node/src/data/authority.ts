@@ -1,12 +1,11 @@
 import { LocalLog } from '../log/local-log.ts'
 import type { Log } from '../log/log.ts'
 import { Proposer } from '../log/proposer.ts'
-import { handlers } from '../state/handlers.ts'
 import { Passwords } from '../trust/passwords.ts'
 import { SetupCode } from '../trust/setup-code.ts'
 import { NodeCalls } from './calls/node-calls.ts'
 import type { Host } from './host.ts'
-import { commonVersion, type StateView, viewState } from './state-view.ts'
+import { type StateView, viewState } from './state-view.ts'
 
 /** A view that may also change the state and knows its secrets: a single node's, or that of a member of a cluster. */
 export interface Authority extends StateView {
@@ -19,11 +18,10 @@ export interface Authority extends StateView {
 
 export function makeAuthority(host: Host, log: Log): Authority {
   const view = viewState(host)
-  const common = () => commonVersion(view.directory)
   return {
     ...view,
     log,
-    proposer: new Proposer(log, { common, feature: (command) => handlers[command]?.feature }),
+    proposer: new Proposer(log),
     nodeCalls: new NodeCalls(view),
     passwords: new Passwords(host.logger),
     setupCode: new SetupCode(host.folder.path, host.clock),

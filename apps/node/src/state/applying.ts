@@ -1,5 +1,4 @@
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
-import type { Feature } from '@holdfast/api/contract/features'
 import type { NodeText } from '@holdfast/api/contract/node-text'
 import { prepared } from '@holdfast/db'
 import type Database from 'better-sqlite3'
@@ -166,8 +165,6 @@ export interface Handling<P> {
    * `stranger`: people, and those whom the facility does not know, such as somebody who tries to sign in.
    */
   by: 'person' | 'node' | 'stranger'
-  /** It is proposed only if every core node supports this feature. Absent if every version that may run in a cluster does. */
-  feature?: Feature
 }
 
 /** The control commands of one noun, by their names. */

@@ -4,7 +4,6 @@ import { type DutyNoticeKind, dutyNoticeKind } from '@holdfast/api/contract/duty
 import { errorOf } from '@holdfast/api/contract/permissions/refusal'
 import { alertRuleInUse } from '@holdfast/api/contract/permissions/sources'
 import type { Directory, PersonRecord } from './directory.ts'
-import { coreSupports } from './feature-gates.ts'
 
 export const builtInPrograms = ({ settings, people }: Directory): PersonRecord[] =>
   [settings.get('alarms.sender'), settings.get('alerts.config').senderId].flatMap(
@@ -45,5 +44,5 @@ export const alertChannelIds = ({ settings }: Directory): string[] => [
 
 export function keepAlertSender(directory: Directory, channelId: string, personId: string): void {
   const isInUse = isAlertSender(directory, personId) && alertChannelIds(directory).includes(channelId)
-  if (isInUse && coreSupports(directory, 'builtInPrograms')) throw errorOf(alertRuleInUse)
+  if (isInUse) throw errorOf(alertRuleInUse)
 }

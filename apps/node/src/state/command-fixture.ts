@@ -59,7 +59,6 @@ const membership = {
   id: channelId,
   members,
   groups: fc.uniqueArray(groupId, { maxLength: 2 }),
-  byRole: fc.boolean(),
 }
 
 /** A payload for every control command; the type makes sure that none is forgotten. */
@@ -78,7 +77,6 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
   'person.suspend': byId(personId),
   'person.resume': byId(personId),
   'person.unlock': byId(personId),
-  'person.erase': byId(personId),
   'person.eraseAndKeepName': byId(personId),
   'person.resumeBuiltIn': fc.constant({}),
   'channel.reviewMemberships': fc.constant({}),
@@ -129,7 +127,6 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
     id: channelId,
     person: personId,
     role: fc.constantFrom(...memberRoles),
-    byRole: fc.boolean(),
   }),
   'channel.join': byId(channelId),
   'channel.leave': byId(channelId),
@@ -200,15 +197,6 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
     uses: fc.integer({ min: 0, max: 2 }),
     lifeMs: fc.constantFrom(-1, retentionMs, 'x'),
   }),
-  'grant.createScoped': fc.record({
-    id: pick('gr', 3),
-    hash,
-    action: fc.constant('scope.staff'),
-    input: fc.constant({ roles: ['operator'] }),
-    uses: fc.integer({ min: 0, max: 2 }),
-    lifeMs: fc.constantFrom(-1, retentionMs),
-  }),
-  'grant.useScoped': byId(pick('gr', 3)),
   'grant.revoke': byId(pick('gr', 3)),
   'grant.use': byId(pick('gr', 3)),
   'device.enrol': fc.record({
@@ -282,7 +270,6 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
   'login.failed': fc.record({
     name,
     personId: fc.option(personId),
-    attempts: fc.integer({ min: 3, max: 5 }),
     count: fc.constant(1),
   }),
   'auth.recover': fc.record({

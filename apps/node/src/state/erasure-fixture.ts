@@ -9,17 +9,11 @@ export class ErasureFacility extends TestMachine {
   readonly #operator: Actor
   #sent = 0
 
-  constructor(version = '0.3.0') {
+  constructor() {
     super()
-    this.setUp().populate().runs(version)
+    this.setUp().populate()
     this.#operator = this.person(6, 'Eva', { role: 'operator' })
     this.person(7, 'Kaja Lindqvist', { role: 'owner', name: kaja.name })
-  }
-
-  /** Sets the version of all nodes. */
-  runs(version: string): void {
-    this.db.prepare('UPDATE node SET version = ?').run(version)
-    this.machine.load()
   }
 
   must(name: string, payload: unknown, actor: Actor = owner): void {
@@ -43,11 +37,17 @@ export class ErasureFacility extends TestMachine {
 
   addByRole(people: readonly Actor[], channelNo = 1): void {
     const members = people.map(({ id }) => id)
-    this.must(
-      'channel.addMembers',
-      { id: idOf('c', channelNo), members, groups: [], byRole: true },
-      this.#operator,
-    )
+    this.must('channel.addMembers', { id: idOf('c', channelNo), members, groups: [] }, this.#operator)
+  }
+
+  /** Gives the notices of staff access the first stored format: text messages that have only the names. */
+  withPlainNotices(): void {
+    const sql = "SELECT key, clientId FROM message WHERE clientId LIKE 'added-%'"
+    for (const { key, clientId } of this.db.prepare<[], { key: number; clientId: string }>(sql).all())
+      this.db
+        .prepare('UPDATE message SET kind = 0, data = NULL, clientId = ? WHERE key = ?')
+        .run(clientId.split('-').slice(0, 3).join('-'), key)
+    this.db.exec('DELETE FROM reference')
   }
 
   upload(no: number, name: string, by: Actor): void {
@@ -69,9 +69,9 @@ export class ErasureFacility extends TestMachine {
     this.must('person.eraseAndKeepName', { id })
   }
 
-  /** The texts of a channel's messages, after the 2 of the fixture. */
+  /** The texts of a channel's messages and notices, after the 2 of the fixture. */
   texts(channelNo = 1): string[] {
-    const sql = 'SELECT body FROM message WHERE key / 4294967296 = ? AND kind = 0 ORDER BY key'
+    const sql = 'SELECT body FROM message WHERE key / 4294967296 = ? AND kind IN (0, 3) ORDER BY key'
     return this.db.prepare<[number], string>(sql).pluck().all(channelNo).slice(2)
   }
 }

@@ -1,7 +1,6 @@
 import { limits } from '@holdfast/api/contract/limits'
 import type { FacilitySettings } from '@holdfast/api/contract/settings'
 import type { ChannelRecord, Directory } from './directory.ts'
-import { coreSupports } from './feature-gates.ts'
 
 /** What a new facility starts with. */
 export const defaultPolicy = {
@@ -37,12 +36,11 @@ export const offlineLeaseMs = (directory: Directory): number =>
 
 /** The number of days for which a channel keeps its messages now; null: forever. */
 export function retentionDaysOf(
-  directory: Pick<Directory, 'settings' | 'nodes'>,
+  directory: Pick<Directory, 'settings'>,
   channel: Pick<ChannelRecord, 'kind' | 'retentionDays'>,
 ): number | null {
   const { directRetention, defaultRetentionDays } = facilitySettings(directory)
-  const followsFacility =
-    channel.kind === 'direct' && directRetention && coreSupports(directory, 'directRetention')
+  const followsFacility = channel.kind === 'direct' && directRetention
   return followsFacility ? defaultRetentionDays : channel.retentionDays
 }
 
@@ -55,7 +53,7 @@ interface Made {
 /** By the settings of a directory: each frame asks for the policy, and people change it once a month. */
 const made = new WeakMap<object, Made>()
 
-/** The facility's policy as memory has it, with defaults for what an older version did not know. */
+/** The facility's policy as memory has it, with defaults for the fields that are not stored. */
 export function facilitySettings({ settings }: Pick<Directory, 'settings'>): Readonly<FacilitySettings> {
   const policy = settings.get('policy')
   const facility = settings.get('facility')

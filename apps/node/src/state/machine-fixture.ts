@@ -196,13 +196,6 @@ export class TestMachine implements Disposable {
     return id
   }
 
-  /** Another node still runs a version that judges by the rules of the first release. */
-  withOlderNode(): this {
-    this.db.exec("UPDATE node SET version = '0.1.1'")
-    this.machine.load()
-    return this
-  }
-
   [Symbol.dispose](): void {
     this.db.close()
     rmSync(this.#folder, { recursive: true })

@@ -68,7 +68,7 @@ test('regression: a sequence beyond 32 bits does not reach into the next channel
 
 test('regression: nothing new is kept about an erased person', () => {
   using machine = new TestMachine().setUp().populate()
-  machine.control('person.erase', { id: idOf('p', 2) })
+  machine.control('person.eraseAndKeepName', { id: idOf('p', 2) })
   machine.apply([[seen, [[idOf('p', 2), 5000]], []]])
   const row = machine.db.prepare('SELECT lastSeenAt FROM person WHERE id = ?').get(idOf('p', 2))
   expect(row).toEqual({ lastSeenAt: null })

@@ -54,7 +54,7 @@ export const membershipCommand: fc.Arbitrary<unknown> = fc.oneof(
     members.map((all) => ({ id: idOf('g', 2), name: 'crew', description: '', members: all })),
   ),
   control(
-    ['person.suspend', 'person.resume', 'person.setPassword', 'person.erase'],
+    ['person.suspend', 'person.resume', 'person.setPassword', 'person.eraseAndKeepName'],
     person.map((each) => ({ ...account, id: each, keepSession: null })),
   ),
   fc.tuple(fc.integer({ min: 1, max: 3 }), fc.nat()).map(([no, n]) => [0, no, 1, `m${n}`, 'hello', 0, null]),

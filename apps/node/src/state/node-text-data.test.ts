@@ -5,10 +5,8 @@ import { TestMachine } from './machine-fixture.ts'
 import { nodeTextData } from './node-text-data.ts'
 import { encodeOperation, type Operation } from './operations/codec.ts'
 
-function started(version?: string) {
+function started() {
   const machine = new TestMachine().setUp().populate()
-  if (version) machine.db.prepare("UPDATE node SET version = ? WHERE id = 'n_2'").run(version)
-  machine.restart()
   const perform = (fields: Pick<Operation, 'name' | 'clientId'> & Partial<Operation>) =>
     machine.apply([
       encodeOperation({ channelNo: 1, personNo: 1, target: null, body: '', priority: 0, ...fields }),
@@ -19,15 +17,13 @@ function started(version?: string) {
   return Object.assign(machine, { perform, head, row })
 }
 
-test('a notice has its ID and values once every core node supports them, and the same body before', () => {
+test('a notice has its ID and values', () => {
   const body = 'Ended the maintenance silence of "pump".'
   const nodeText = { id: 'Ended the maintenance silence of "{0}".', values: ['pump'] }
-  for (const version of [undefined, '0.4.0']) {
-    using node = started(version)
-    node.perform({ name: 'silence', clientId: 's', data: { key: 'pump', forMs: 600_000, reason: 'Seal' } })
-    node.perform({ name: 'endSilence', clientId: 'e', data: { silence: 's' } })
-    expect(node.row(node.head())).toEqual({ body, data: version ? null : JSON.stringify({ nodeText }) })
-  }
+  using node = started()
+  node.perform({ name: 'silence', clientId: 's', data: { key: 'pump', forMs: 600_000, reason: 'Seal' } })
+  node.perform({ name: 'endSilence', clientId: 'e', data: { silence: 's' } })
+  expect(node.row(node.head())).toEqual({ body, data: JSON.stringify({ nodeText }) })
 })
 
 test.each([
@@ -36,7 +32,7 @@ test.each([
 ] as const)('the operation %s drops the ID and values', (name, body) => {
   using node = started()
   const text = msg`Heartbeat restored: ${'pump'} is sending again.`
-  const data = nodeTextData(node.machine.directory, inEnglish(text), text)
+  const data = nodeTextData(inEnglish(text), text)
   node.perform({ name: 'send', clientId: 'a', body: inEnglish(text), data })
   const target = node.head()
   expect(node.row(target)).toMatchObject({ data: expect.stringContaining('pump') })

@@ -1,7 +1,6 @@
 /** What people are told about their own account, so that they notice what somebody else did with it. */
 import type { NoticeDetail, NoticeKind } from '@holdfast/api/contract/notices'
 import type { Applying } from './applying.ts'
-import { coreSupports } from './feature-gates.ts'
 
 /** Notices that one person keeps; the oldest gives way. */
 const maxNotices = 100
@@ -13,7 +12,6 @@ export function tell<K extends NoticeKind>(
   kind: K,
   detail: NoticeDetail[K],
 ): void {
-  if (!coreSupports(applying.directory, 'accessRules')) return
   applying.run(
     'INSERT INTO notice (personId, at, kind, detail) VALUES (?, ?, ?, ?)',
     personId,

@@ -4,7 +4,6 @@ import { idOf, TestMachine } from './machine-fixture.ts'
 
 const anna = idOf('p', 2)
 const refused = { refused: ['forbidden', expect.any(String)] }
-const done = { value: null }
 
 test('regression: no node makes somebody an owner, sets a password or puts people into channels by itself', () => {
   using machine = new TestMachine().setUp().populate()
@@ -12,7 +11,7 @@ test('regression: no node makes somebody an owner, sets a password or puts peopl
   expect(bySystem('person.setRole', { id: anna, role: 'owner' })).toEqual(refused)
   const password = { passwordHash: 'y', mustChange: false, keepSession: null }
   expect(bySystem('person.setPassword', { id: anna, ...password })).toEqual(refused)
-  const members = { id: idOf('c', 1), members: [idOf('p', 5)], groups: [], byRole: true }
+  const members = { id: idOf('c', 1), members: [idOf('p', 5)], groups: [] }
   expect(bySystem('channel.addMembers', members)).toEqual(refused)
   expect(bySystem('invitation.create', { id: 'iv_9', hash: 'x', lifeMs: 1000 })).toEqual(refused)
   expect(machine.machine.directory.people.get(anna)?.role).toBe('member')
@@ -22,16 +21,4 @@ test('a command of somebody whom the facility does not know is refused', () => {
   using machine = new TestMachine().setUp().populate()
   const stranger = { id: idOf('p', 99), name: 'olga', remote: '' }
   expect(machine.control('channel.archive', { id: idOf('c', 1), archived: true }, stranger)).toEqual(refused)
-})
-
-test('while a node runs an older version, all judge as it does', () => {
-  using machine = new TestMachine().setUp().populate()
-  const role = (name: string) => machine.control('person.setRole', { id: anna, role: name }, systemActor)
-  const runs = (id: string, version: string) =>
-    expect(machine.control('node.update', { id, version }, systemActor)).toEqual(done)
-  runs('n_1', '0.2.0')
-  runs('n_2', '0.1.1')
-  expect(role('auditor')).toEqual(done)
-  runs('n_2', '0.2.0')
-  expect(role('owner')).toEqual(refused)
 })

@@ -5,7 +5,6 @@
 import { refuse } from './applying.ts'
 import { type Actor, systemActor } from './commands.ts'
 import type { Directory } from './directory.ts'
-import { coreSupports } from './feature-gates.ts'
 import { handlers } from './handlers.ts'
 
 /** Whether a node has a reason to propose the command by itself. */
@@ -13,7 +12,6 @@ export const isProposedByNodes = (name: string): boolean => handlers[name]?.by =
 
 /** Refuses a command that has no reason to come from `actor`. */
 export function admitProposer(directory: Directory, name: string, actor: Actor): void {
-  if (!coreSupports(directory, 'accessRules')) return
   if (actor.id === systemActor.id) {
     if (!isProposedByNodes(name)) refuse('forbidden', `A node may not propose ${name} by itself.`)
   } else if (handlers[name]?.by !== 'stranger' && !directory.people.has(actor.id))

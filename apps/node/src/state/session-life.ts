@@ -2,7 +2,6 @@ import type { SessionCutoffs } from '@holdfast/api/contract/session-expiry'
 import type { FacilitySettings } from '@holdfast/api/contract/settings'
 import type { Directory, SessionRecord } from './directory.ts'
 import { facilitySettings } from './facility-settings.ts'
-import { coreSupports } from './feature-gates.ts'
 import { isPagerSession } from './pager-session.ts'
 
 const dayMs = 86_400_000
@@ -32,8 +31,7 @@ export function sessionLife(
 ): { createdAt: number; expiresAt: number } {
   if (isToken(directory, session)) return session
   const settings = facilitySettings(directory)
-  // The state machine also calls this. A cluster with a node of 0.1.0 recorded no use, so no session was known to be idle.
-  if (mayIdle && coreSupports(directory, 'accessRules')) return lifeOf(session, settings)
+  if (mayIdle) return lifeOf(session, settings)
   return lifeOf(session, { sessionDays: settings.sessionDays, sessionIdleDays: Number.POSITIVE_INFINITY })
 }
 

@@ -25,6 +25,6 @@ test('only a device has an SNMPv3 user, which ends with its removal or the erasu
     expect(machine.control('token.setSnmpUser', { program: ups, user: each })).toEqual(done)
     expect(stored()).toEqual(each)
   }
-  expect(machine.control('person.erase', { id: ups })).toEqual(done)
+  expect(machine.control('person.eraseAndKeepName', { id: ups })).toEqual(done)
   expect(stored()).toBeNull()
 })

@@ -63,7 +63,7 @@ export class SourceSite extends TestMachine {
   }
 
   add(id: string, members: string[], by = owner): void {
-    this.run('channel.addMembers', { id, members, groups: [], byRole: true }, by)
+    this.run('channel.addMembers', { id, members, groups: [] }, by)
   }
 
   program(name: string, channels: string[], fields: object = {}): string {
@@ -76,7 +76,7 @@ export class SourceSite extends TestMachine {
   /** Saves a delivery rule that rings the channel. @returns the alert program's ID */
   alertRule(channel: string): string {
     this.add(channel, [owner.id])
-    this.run('channel.setMemberRole', { id: channel, person: owner.id, role: 'poster', byRole: true })
+    this.run('channel.setMemberRole', { id: channel, person: owner.id, role: 'poster' })
     this.run('alert.saveRule', {
       version: this.directory.settings.version('alerts.config'),
       rule: { id: 'rule', name: 'All', target: { kind: 'channel', channel } },

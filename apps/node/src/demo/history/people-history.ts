@@ -99,7 +99,6 @@ export async function makeChannel(
       id: place.id,
       person: history.person(poster).id,
       role: 'poster',
-      byRole: false,
     })
 }
 
@@ -194,7 +193,7 @@ export function staffSteps(options: {
       on(day + (i * 9000) / dayMs, (history) => {
         const { directory, proposer } = history.core
         const personId = directory.peopleByName.get(name)?.id ?? null
-        const payload = { name, personId, attempts: 5, count: 1 }
+        const payload = { name, personId, count: 1 }
         return proposer.propose('login.failed', { id: 'anonymous', name, remote }, payload)
       })
   }

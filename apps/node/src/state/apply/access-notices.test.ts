@@ -30,10 +30,6 @@ function perform(machine: TestMachine, personNo: number, frame: object) {
   const operation = operationOf({ channel, id: `op${operations++}`, ...frame } as never, 1, personNo)
   return machine.apply([encodeOperation(operation)]).outcomes[0]
 }
-function setVersion(machine: TestMachine, version: string): void {
-  machine.db.prepare('UPDATE node SET version = ?').run(version)
-  machine.machine.load()
-}
 const joined = 'Joined by the role Operator; reads from here on.'
 
 test('every way in which staff enter or open a private channel by role posts a notice', () => {
@@ -82,26 +78,15 @@ test('an appointed manager, and staff in an open channel, cause no notice', () =
   expect([notices(machine), membership(machine, 7)?.from]).toEqual([[], 1])
 })
 
-test.each(['0.4.0', '0.5.0'])('nobody can edit or delete a notice that %s stored', (version) => {
+test.each([0, 3])('nobody can edit or delete a notice that is stored with the kind %i', (kind) => {
   using machine = facility()
-  setVersion(machine, version)
   add(machine, eva)
-  setVersion(machine, '0.5.0')
+  machine.db.prepare("UPDATE message SET kind = ? WHERE clientId LIKE 'added-%'").run(kind)
   for (const personNo of [6, 1])
     for (const frame of [{ t: 'delete' }, { t: 'edit', body: 'Hello' }])
       expect(perform(machine, personNo, { ...frame, seq: 3 })).toHaveProperty('refused')
   const stored = machine.db.prepare("SELECT kind, body FROM message WHERE clientId LIKE 'added-%'").all()
-  expect(stored).toEqual([{ kind: version === '0.4.0' ? 0 : 3, body: joined }])
-})
-
-test('beside a node of 0.4.0, the state machine decides as that version does', () => {
-  using machine = facility()
-  setVersion(machine, '0.4.0')
-  add(machine, eva)
-  appoint(machine, eva)
-  add(machine, fred)
-  expect(perform(machine, 6, { t: 'delete', seq: 3 })).not.toHaveProperty('refused')
-  expect([notices(machine), membership(machine, 7)?.from]).toEqual([[], 3])
+  expect(stored).toEqual([{ kind, body: joined }])
 })
 
 test('a message can neither pose as a stored notice nor suppress a notice by taking its ID', () => {

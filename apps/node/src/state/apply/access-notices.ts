@@ -8,7 +8,6 @@ import type { Role } from '@holdfast/api/contract/policy'
 import type { Applying } from '../applying.ts'
 import { factsOf, type Participant } from '../conversation.ts'
 import type { PersonRecord } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { append, writtenByNode } from './entries.ts'
 
 /** A notice names at most this many people, and counts the others. */
@@ -35,17 +34,15 @@ function post(
   text: NodeText,
   suffix: readonly (number | string)[] = [],
 ): void {
-  const { directory } = applying
   const clientId = ['added', applying.auditSeq, by.channel.no, ...suffix].join('-')
-  const kind = coreSupports(directory, 'accessNotices') ? 'notice' : 'text'
-  append(applying, { ...by, clientId, kind, ...writtenByNode(applying, text) })
+  append(applying, { ...by, clientId, kind: 'notice', ...writtenByNode(text) })
 }
 
 export function announceMembers(applying: Applying, by: Participant, added: readonly PersonRecord[]): void {
   const others = added.filter(({ no }) => no !== by.person.no)
   const named = others.slice(0, maxNames)
   const counts = { more: others.length - named.length, hasJoined: others.length < added.length }
-  const personNos = coreSupports(applying.directory, 'nameScrubbing') ? named.map(({ no }) => no) : []
+  const personNos = named.map(({ no }) => no)
   post(applying, by, membersText(roleTexts[by.person.role], named, counts), personNos)
 }
 
@@ -66,7 +63,6 @@ function membersText(
 }
 
 export function announceManager(applying: Applying, by: Participant, manager: PersonRecord): void {
-  if (!coreSupports(applying.directory, 'accessNotices')) return
   const role = roleTexts[by.person.role]
   if (manager.no === by.person.no)
     post(applying, by, msg`By the role ${role}: became a manager of this channel.`)
@@ -78,7 +74,6 @@ export function announceManager(applying: Applying, by: Participant, manager: Pe
 
 /** For groups that add nobody now. A directory sync adds their later members without a notice. */
 export function announceGroups(applying: Applying, by: Participant, names: readonly string[]): void {
-  if (!coreSupports(applying.directory, 'accessNotices')) return
   const groups = names.map((name) => `@${name}`).join(', ')
   post(
     applying,
@@ -88,7 +83,6 @@ export function announceGroups(applying: Applying, by: Participant, names: reado
 }
 
 export function announceDefault(applying: Applying, by: Participant): void {
-  if (!coreSupports(applying.directory, 'accessNotices')) return
   const role = roleTexts[by.person.role]
   // The same command may also add members, whose notice needs another client ID.
   post(applying, by, msg`By the role ${role}: made this a default channel, which new people join.`, [

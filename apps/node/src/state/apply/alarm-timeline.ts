@@ -71,5 +71,5 @@ const record: Handler<{ records: TimelineRecord[] }> = (applying, { records }) =
 }
 
 export const alarmTimelineHandlers = {
-  'alarm.record': { apply: record, by: 'node', feature: 'alarmTimeline' },
+  'alarm.record': { apply: record, by: 'node' },
 } satisfies Handlers

@@ -40,7 +40,7 @@ function admitSender(applying: Applying, channelId: string, newSender: NewSender
   const { directory } = applying
   admit('send', directory.channels.get(channelId), directory.people.get(actor.id))
   const channel = groupLike(applying, channelId)
-  demandManager(applying, channel, { actor, byRole: true })
+  demandManager(applying, channel, actor)
   const known = directory.people.get(directory.settings.get('alerts.config').senderId ?? '')
   const sender = known?.status === 'erased' ? undefined : known
   if (sender !== undefined && may('send', channel, sender)) return sender.id
@@ -54,9 +54,9 @@ function admitSender(applying: Applying, channelId: string, newSender: NewSender
     applying.changed('person', id)
     applying.audit(actor, { action: 'person.added', target: id, detail: account })
   }
-  addMembers(applying, { id: channelId, members: [id], groups: [], byRole: true }, actor)
+  addMembers(applying, { id: channelId, members: [id], groups: [] }, actor)
   if (channel.kind === 'announcement')
-    setMemberRole(applying, { id: channelId, person: id, role: 'poster', byRole: true }, actor)
+    setMemberRole(applying, { id: channelId, person: id, role: 'poster' }, actor)
   return id
 }
 
@@ -149,5 +149,5 @@ export const alertHandlers = {
   'alert.setRelay': { apply: setRelay, by: 'person' },
   'alert.mute': { apply: mute, by: 'person' },
   'alert.notified': { apply: notified, by: 'node' },
-  'alert.deferred': { apply: deferred, by: 'node', feature: 'deferredMail' },
+  'alert.deferred': { apply: deferred, by: 'node' },
 } satisfies Handlers

@@ -3,8 +3,6 @@ import { hashToken } from '../../trust/tokens.ts'
 import { certainTime } from '../agreed-time.ts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { updateOutcome } from '../audit/update-outcome.ts'
-import type { PersonRecord } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { tell } from '../notices.ts'
 import { isPagerSession } from '../pager-session.ts'
 import { sessionLife } from '../session-life.ts'
@@ -24,20 +22,10 @@ import type { SessionPayload } from './session-payload.ts'
 
 export const wrongPassword = 'Name or password is wrong.'
 export const unknownPasskey = 'This passkey is no longer registered; sign in another way.'
-export const codeNeeded =
-  'Also enter the code from your authenticator app. A 0.1 client cannot send it and must be updated.'
+export const codeNeeded = 'Also enter the code from your authenticator app.'
 
 /** Sessions that one person may have; the oldest goes when another comes. */
 const maxSessionsPerPerson = 100
-/** The first wait after too many failures; each further failure doubles it up to the longest. */
-const firstLockMs = 30_000
-const longestLockMs = 3600_000
-
-/** How long a person must still wait, ms. What was stamped further ahead than any lock lasts is none. */
-export function lockLeftMs(person: Pick<PersonRecord, 'lockedUntil'> | undefined, now: number): number {
-  const left = (person?.lockedUntil ?? 0) - now
-  return left > longestLockMs ? 0 : Math.max(0, left)
-}
 
 function insertSession(applying: Applying, s: SessionPayload, provenAt: number | null = null): void {
   const mine = applying.directory
@@ -70,14 +58,10 @@ function checkedNow(applying: Applying, personId: string): string {
 const createSession: Handler<SessionPayload> = (applying, s, actor) => {
   const person = personOf(applying, s.personId)
   if (person.status !== 'active') refuse('forbidden', 'This account is suspended; ask an administrator.')
-  // By the present rules the node that judges an attempt says who has to wait.
-  const isPresent = coreSupports(applying.directory, 'accessRules')
-  if (!isPresent && lockLeftMs(person, applying.at) > 0)
-    refuse('locked-out', 'Too many wrong passwords; wait and try again.')
   if (s.deviceId !== null && applying.directory.devices.get(s.deviceId)?.status !== 'approved')
     refuse('device-revoked', 'This device is not approved.')
   // Checking takes a while, and the node that asked may be behind.
-  if (isPresent && s.checked !== undefined && s.checked !== checkedNow(applying, person.id))
+  if (s.checked !== undefined && s.checked !== checkedNow(applying, person.id))
     refuse('wrong-credentials', wrongPassword)
   // It would outlive the edge node, whose sessions may have been ended a moment ago.
   if (addressesOf(s.remote)[2] !== undefined && applying.directory.edgeOf(s.remote) === undefined)
@@ -94,10 +78,6 @@ const createSession: Handler<SessionPayload> = (applying, s, actor) => {
   // It proves no more than the one before, or one could be opened by the other for ever.
   insertSession(applying, s, before ? (before.provenAt ?? before.createdAt) : provenAt)
   askForPassword(applying, person, s.deviceId ?? s.shownOn)
-  if (!isPresent && person.failedLogins > 0) {
-    applying.run('UPDATE person SET failedLogins = 0, lockedUntil = 0 WHERE id = ?', person.id)
-    applying.changed('person', person.id)
-  }
   applying.audit(actor, {
     action: 'auth.login',
     target: person.id,
@@ -159,12 +139,9 @@ const useSessions: Handler<{ ids: string[] }> = (applying, { ids }) => {
 const sweepSessions: Handler<{ ids: string[] }> = (applying, { ids }) => {
   const { directory } = applying
   const certain = certainTime(directory) ?? applying.at
-  const isPresent = coreSupports(directory, 'accessRules')
   for (const id of ids) {
     const session = directory.sessions.get(id)
-    if (session === undefined) continue
-    const end = isPresent ? sessionLife(directory, session).expiresAt : session.expiresAt
-    if (end <= certain) removeSession(applying, id)
+    if (session && sessionLife(directory, session).expiresAt <= certain) removeSession(applying, id)
   }
 }
 
@@ -172,7 +149,6 @@ interface LoginFailedPayload {
   /** Empty for a name that nobody has: a password that was typed into the wrong field must not stay in the audit log. */
   name: string
   personId: string | null
-  attempts: number
   count: number
   /** How long the source of the attempt has to wait now. */
   waitMs?: number
@@ -180,21 +156,8 @@ interface LoginFailedPayload {
 
 const loginFailed: Handler<LoginFailedPayload> = (applying, p, actor) => {
   const person = p.personId === null ? undefined : applying.directory.people.get(p.personId)
-  const isPresent = coreSupports(applying.directory, 'accessRules')
-  let lockedUntil = isPresent && p.waitMs ? applying.at + p.waitMs : 0
-  if (person !== undefined && !isPresent) {
-    const failed = person.failedLogins + p.count
-    if (failed >= p.attempts)
-      lockedUntil =
-        applying.at + Math.min(longestLockMs, firstLockMs * 2 ** Math.min(20, failed - p.attempts))
-    applying.run(
-      'UPDATE person SET failedLogins = ?, lockedUntil = ? WHERE id = ?',
-      failed,
-      lockedUntil,
-      person.id,
-    )
-    applying.changed('person', person.id)
-  }
+  // Each node counts attempts and enforces the wait itself; the log only records it.
+  const lockedUntil = p.waitMs ? applying.at + p.waitMs : 0
   applying.audit(actor, {
     action: lockedUntil > 0 ? 'auth.locked-out' : 'auth.login-failed',
     target: person?.id ?? p.name,
@@ -233,7 +196,7 @@ const recover: Handler<{
   forgetBrowsers(applying, p.personId)
   applying.changed('person', p.personId)
   insertSession(applying, p.session)
-  if (coreSupports(applying.directory, 'accessRules')) noteShown(applying, p.session.id, recovered)
+  noteShown(applying, p.session.id, recovered)
   const left =
     applying.get<{ n: number }>(
       'SELECT count(*) AS n FROM recovery_code WHERE personId = ? AND usedAt IS NULL',

@@ -43,5 +43,5 @@ const replaceSshKey: Handler<Setting<'backup-ssh-key'>> = (applying, { publicKey
 export const backupTargetHandlers = {
   'backup.target': { apply: setTarget, by: 'person' },
   'backup.sshKey': { apply: setSshKey, by: 'person' },
-  'backup.replaceSshKey': { apply: replaceSshKey, by: 'person', feature: 'backupSshKeyRotation' },
+  'backup.replaceSshKey': { apply: replaceSshKey, by: 'person' },
 } satisfies Handlers

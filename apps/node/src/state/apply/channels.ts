@@ -1,6 +1,5 @@
 /** Channels and their membership as the state machine changes them. */
 
-import type { Feature } from '@holdfast/api/contract/features'
 import { limits } from '@holdfast/api/contract/limits'
 import type { ChannelKind, MemberRole } from '@holdfast/api/contract/names'
 import { msg } from '@holdfast/api/contract/node-text'
@@ -20,7 +19,6 @@ import type { Actor } from '../commands.ts'
 import { factsOf, type Participant } from '../conversation.ts'
 import { directKeyOf, groupKeyOf } from '../direct-pairs.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { isUnfinishedImport } from '../imports/imported.ts'
 import { maxChannelNo } from '../keys.ts'
 import { actsByRole, announceManager } from './access-notices.ts'
@@ -58,20 +56,6 @@ interface ChannelPayload {
 }
 
 const changeable = ['name', 'topic', 'retentionDays', 'fileRetentionDays'] as const
-type Field = (typeof changeable)[number]
-/** The feature that introduced each field; null: the first release. */
-const fieldFeatures: Record<Field, Feature | null> = {
-  name: null,
-  topic: null,
-  retentionDays: null,
-  fileRetentionDays: 'fileRetention',
-}
-
-/** A field counts once all nodes know it: one of an earlier version would come to another state. */
-function isKnown({ directory }: Applying, field: Field): boolean {
-  const feature = fieldFeatures[field]
-  return feature === null || coreSupports(directory, feature)
-}
 
 export function insertChannel(applying: Applying, c: ChannelPayload, createdBy: string): void {
   applying.run(
@@ -124,8 +108,7 @@ export function nameFree(applying: Applying, name: string, exceptId?: string): v
 const create: Handler<ChannelPayload & { members: string[]; groups: string[] }> = (applying, p, actor) => {
   nameFree(applying, p.name ?? '')
   listPresentChannels(applying)
-  const fileRetentionDays = isKnown(applying, 'fileRetentionDays') ? p.fileRetentionDays : undefined
-  insertChannel(applying, { ...p, fileRetentionDays }, actor.id)
+  insertChannel(applying, p, actor.id)
   if (actor.id !== 'system') insertMember(applying, p.id, actor.id, 'manager')
   for (const member of p.members) insertMember(applying, p.id, member, 'member')
   for (const group of p.groups) insertGroup(applying, p.id, group)
@@ -149,7 +132,7 @@ const create: Handler<ChannelPayload & { members: string[]; groups: string[] }> 
       members: p.members,
       groups: p.groups,
       retentionDays: p.retentionDays,
-      fileRetentionDays,
+      fileRetentionDays: p.fileRetentionDays,
     },
   })
 }
@@ -225,13 +208,12 @@ const update: Handler<ChannelChange> = (applying, p, actor) => {
   demandRetentionScope(applying, actor, p)
   const channel = groupLike(applying, p.id)
   if (p.name !== undefined) nameFree(applying, p.name, p.id)
-  const fields = changeable.filter((field) => isKnown(applying, field))
-  const before = Object.fromEntries(fields.map((field) => [field, channel[field]]))
+  const before = Object.fromEntries(changeable.map((field) => [field, channel[field]]))
   const after = Object.fromEntries(
-    fields.map((field) => [field, p[field] === undefined ? channel[field] : p[field]]),
+    changeable.map((field) => [field, p[field] === undefined ? channel[field] : p[field]]),
   )
   applying.run(
-    `UPDATE channel SET ${fields.map((field) => `${field} = ?`).join(', ')} WHERE id = ?`,
+    `UPDATE channel SET ${changeable.map((field) => `${field} = ?`).join(', ')} WHERE id = ?`,
     ...Object.values(after),
     p.id,
   )
@@ -258,14 +240,13 @@ interface MembersPayload {
   id: string
   members: string[]
   groups: string[]
-  byRole: boolean
 }
 
 const affectedBy = ({ members, groups }: MembersPayload) => (groups.length === 0 ? members : undefined)
 
 export const addMembers: Handler<MembersPayload> = (applying, p, actor) => {
   const channel = groupLike(applying, p.id)
-  demandManager(applying, channel, { actor, byRole: p.byRole })
+  demandManager(applying, channel, actor)
   demand(importRefusal({ isImporting: isUnfinishedImport(channel) }))
   const { directory } = applying
   const newGroups = [...new Set(p.groups)]
@@ -295,7 +276,7 @@ function refuseGroupMember(
 ): void {
   const { directory } = applying
   const person = directory.people.get(personId)
-  if (!coreSupports(directory, 'membershipOrigins') || !person || !channel.members.get(person.no)?.via) return
+  if (!person || !channel.members.get(person.no)?.via) return
   const staying = groupsBringing(applying, channel.id, personId).filter(
     (name) => !leaving.some((id) => directory.groups.get(id)?.name === name),
   )
@@ -308,7 +289,7 @@ function refuseGroupMember(
 
 const removeMembers: Handler<MembersPayload> = (applying, p, actor) => {
   const channel = groupLike(applying, p.id)
-  demandManager(applying, channel, { actor, byRole: p.byRole })
+  demandManager(applying, channel, actor)
   for (const member of p.members) {
     keepAlertSender(applying.directory, p.id, member)
     refuseGroupMember(applying, channel, member, p.groups)
@@ -330,7 +311,7 @@ const removeMembers: Handler<MembersPayload> = (applying, p, actor) => {
 function recordAppointment(applying: Applying, member: Participant, role: MemberRole, actor: Actor): void {
   const { channel, person } = member
   const by = applying.directory.people.get(actor.id)
-  if (by === undefined || !coreSupports(applying.directory, 'accessNotices')) return
+  if (by === undefined) return
   const isByRole = role === 'manager' && actsByRole({ channel, person: by })
   const isSelf = by.no === person.no
   const before = factsOf(channel, person)
@@ -339,13 +320,13 @@ function recordAppointment(applying: Applying, member: Participant, role: Member
   setSelfAppointed(applying, member, isByRole && isSelf)
 }
 
-export const setMemberRole: Handler<{ id: string; person: string; role: MemberRole; byRole: boolean }> = (
+export const setMemberRole: Handler<{ id: string; person: string; role: MemberRole }> = (
   applying,
   p,
   actor,
 ) => {
   const channel = groupLike(applying, p.id)
-  demandManager(applying, channel, { actor, byRole: p.byRole })
+  demandManager(applying, channel, actor)
   const person = personOf(applying, p.person)
   if (!channel.members.has(person.no))
     refuse('not-found', msg`${person.name} is not a member of this channel.`)
@@ -353,12 +334,11 @@ export const setMemberRole: Handler<{ id: string; person: string; role: MemberRo
   recordAppointment(applying, { channel, person }, p.role, actor)
   // Only a member through a group has no row yet.
   applying.run(
-    'INSERT INTO channel_member (channelId, personId, role, addedAt, origin) VALUES (?, ?, ?, ?, ?) ON CONFLICT (channelId, personId) DO UPDATE SET role = excluded.role',
+    "INSERT INTO channel_member (channelId, personId, role, addedAt, origin) VALUES (?, ?, ?, ?, 'group') ON CONFLICT (channelId, personId) DO UPDATE SET role = excluded.role",
     p.id,
     p.person,
     p.role,
     applying.at,
-    coreSupports(applying.directory, 'membershipOrigins') ? 'group' : null,
   )
   applying.changed('channel', p.id, [p.person])
   applying.audit(actor, {

@@ -314,7 +314,7 @@ export const clusterHandlers = {
   // One that could not be added after all is taken out again.
   'node.remove': { apply: removeNode, by: 'node' },
   'invitation.create': { apply: createInvitation, by: 'person' },
-  'invitation.forKey': { apply: inviteKeyHolder, by: 'node', feature: 'joinKey' },
+  'invitation.forKey': { apply: inviteKeyHolder, by: 'node' },
   'invitation.revoke': { apply: revokeInvitation, by: 'person' },
   'cluster.created': { apply: created, by: 'node' },
   'cluster.recovered': { apply: recovered, by: 'node' },

@@ -10,7 +10,6 @@ import { demand } from '@holdfast/api/contract/permissions/refusal'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { DeviceRecord } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { tell } from '../notices.ts'
 import { recordConnections } from './device-connections.ts'
 import { countDevicesFromNow } from './past.ts'
@@ -97,8 +96,7 @@ function tellOfDevice(
   { id, personId, name, platform, session }: EnrolPayload,
   actor: Actor,
 ) {
-  if (session !== undefined && coreSupports(applying.directory, 'accessRules'))
-    noteShown(applying, session, id)
+  if (session !== undefined) noteShown(applying, session, id)
   tell(applying, personId, 'device', { name, platform, remote: actor.remote })
 }
 
@@ -113,7 +111,7 @@ function demandApprover(applying: Applying, device: DeviceRecord, actor: Actor):
 /** A pager has no key, so it gets no certificate. */
 const approve: Handler<{ id: string; certificate: IssuedCertificate | null }> = (applying, p, actor) => {
   const device = deviceOf(applying, p.id)
-  if (coreSupports(applying.directory, 'accessRules')) demandApprover(applying, device, actor)
+  demandApprover(applying, device, actor)
   if (device.status !== 'pending')
     refuse(
       'conflict',
@@ -157,7 +155,7 @@ const update: Handler<{ id: string; name?: string; site?: string; tags?: string[
 ) => {
   const device = deviceOf(applying, p.id)
   // Who approves a device knows it by its name.
-  if (coreSupports(applying.directory, 'accessRules')) demandRank(applying, device, actor)
+  demandRank(applying, device, actor)
   applying.run(
     'UPDATE device SET name = coalesce(?, name), site = coalesce(?, site), tags = coalesce(?, tags) WHERE id = ?',
     p.name ?? null,

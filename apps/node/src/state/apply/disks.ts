@@ -10,5 +10,5 @@ const diskKey: Handler<{ node: string; name: string; event: 'shown' | 'saved' }>
 }
 
 export const diskHandlers = {
-  'node.diskKey': { apply: diskKey, by: 'person', feature: 'securityReport' },
+  'node.diskKey': { apply: diskKey, by: 'person' },
 } satisfies Handlers

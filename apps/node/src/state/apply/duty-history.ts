@@ -51,6 +51,6 @@ const expire: Handler<{ role: string; before: number }> = (applying, { role, bef
 }
 
 export const dutyHistoryHandlers = {
-  'duty.record': { apply: record, by: 'node', feature: 'dutyHistory' },
-  'duty.expire': { apply: expire, by: 'node', feature: 'dutyHistory' },
+  'duty.record': { apply: record, by: 'node' },
+  'duty.expire': { apply: expire, by: 'node' },
 } satisfies Handlers

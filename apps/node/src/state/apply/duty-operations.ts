@@ -39,7 +39,7 @@ const withNotice =
     const { shelves, ...text } = notice
     return append(applying, {
       ...by,
-      ...writtenByNode(applying, text, shelves && { shelves }),
+      ...writtenByNode(text, shelves && { shelves }),
       kind: 'notice',
       clientId,
       writtenAt,

@@ -121,11 +121,11 @@ const removeOverride: Handler<{ role: string; id: string }> = (applying, p, acto
 }
 
 export const dutyHandlers = {
-  'duty.create': { apply: create, by: 'person', feature: 'dutyRoles' },
-  'duty.update': { apply: update, by: 'person', feature: 'dutyRoles' },
-  'duty.updateCycle': { apply: update, by: 'person', feature: 'dutyCycles' },
-  'duty.addCover': { apply: addOverride, by: 'person', feature: 'dutyCycles' },
-  'duty.remove': { apply: remove, by: 'person', feature: 'dutyRoles' },
-  'duty.addOverride': { apply: addOverride, by: 'person', feature: 'dutyRoles' },
-  'duty.removeOverride': { apply: removeOverride, by: 'person', feature: 'dutyRoles' },
+  'duty.create': { apply: create, by: 'person' },
+  'duty.update': { apply: update, by: 'person' },
+  'duty.updateCycle': { apply: update, by: 'person' },
+  'duty.addCover': { apply: addOverride, by: 'person' },
+  'duty.remove': { apply: remove, by: 'person' },
+  'duty.addOverride': { apply: addOverride, by: 'person' },
+  'duty.removeOverride': { apply: removeOverride, by: 'person' },
 } satisfies Handlers

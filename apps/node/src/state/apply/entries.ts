@@ -99,12 +99,11 @@ export function append(applying: Applying, entry: NewEntry): Stored {
 
 /** The fields of an entry whose text the state machine writes. */
 export function writtenByNode(
-  { directory }: Applying,
   text: NodeText,
   more?: MessageData,
 ): Pick<NewEntry, 'stored' | 'body' | 'data' | 'files' | 'priority' | 'target'> {
   const body = inEnglish(text)
-  const textData = nodeTextData(directory, body, text)
+  const textData = nodeTextData(body, text)
   const data = more ? { ...textData, ...more } : textData
   return {
     stored: body,

@@ -38,10 +38,10 @@ function use(facility: ErasureFacility): void {
 
 const scrubbedTexts = [added('Erased person, Kaj'), 'Erased file', 'Erased file, plan.pdf', 'my own words']
 
-test.each(['0.3.0', '0.2.0'])('erasing leaves no name in data written by %s', (version) => {
-  using facility = new ErasureFacility(version)
+test.each([false, true])('erasing leaves no name; notices have only names: %s', (isPlain) => {
+  using facility = new ErasureFacility()
   use(facility)
-  facility.runs('0.3.0')
+  if (isPlain) facility.withPlainNotices()
   facility.erase(kaja)
   expect(traces(facility)).toEqual([])
   expect(facility.texts()).toEqual(scrubbedTexts)
@@ -49,15 +49,17 @@ test.each(['0.3.0', '0.2.0'])('erasing leaves no name in data written by %s', (v
   expect(unscrubbedPeople(facility.machine.directory)).toEqual([])
 })
 
-test('while a node runs 0.2.0, erasing gives its result; the names go after the update', () => {
-  using facility = new ErasureFacility('0.2.0')
+test('the repair removes the names of a person who was erased without it', () => {
+  using facility = new ErasureFacility()
   use(facility)
-  facility.erase(kaja)
+  facility.withPlainNotices()
+  facility.db.exec(`
+    UPDATE person SET name = 'erased-' || no, displayName = 'Erased person', status = 'erased' WHERE id = '${kaja.id}';
+    UPDATE message SET files = json_set(files, '$[0].expired', json('true')) WHERE files ->> '$[0].id' = '${idOf('f', 1)}';
+    DELETE FROM file_use WHERE fileId = '${idOf('f', 1)}';
+    DELETE FROM file WHERE id = '${idOf('f', 1)}'`)
+  facility.restart()
   expect(facility.texts().slice(0, 2)).toEqual([added('Kaja Lindqvist, Kaj'), 'cv-lindqvist.pdf'])
-  expect(facility.db.prepare("SELECT clientId FROM message WHERE clientId LIKE 'added-%-%-%'").all()).toEqual(
-    [],
-  )
-  facility.runs('0.3.0')
   facility.must('person.scrubErased', {}, systemActor)
   expect(traces(facility)).toEqual([])
   expect(facility.texts()).toEqual(scrubbedTexts)
@@ -74,22 +76,21 @@ test('a namesake keeps the name', () => {
   expect(facility.texts(3)).toEqual([added('Erased person, Kaja Lindqvist')])
 })
 
-test('in a notice of 0.2.0, a person who took the name later keeps it, and long lists keep their count', () => {
-  using facility = new ErasureFacility('0.2.0')
+test('in a notice that has only names, a person who took the name later keeps it, and long lists keep their count', () => {
+  using facility = new ErasureFacility()
   facility.must('person.update', { id: kaja.id, displayName: 'Kaja Berg' })
   const others = ['Kaja Lindqvist', 'A', 'B', 'C', 'D'].map((name, n) => facility.person(8 + n, name))
   facility.addByRole([kaja, ...others])
-  facility.runs('0.3.0')
+  facility.withPlainNotices()
   facility.erase(kaja)
   expect(facility.texts()).toEqual([added('Erased person, Kaja Lindqvist, A, B, C and 1 more')])
 })
 
 test.each([
-  ['0.3.0', 'plan.pdf', '', 2],
-  ['0.3.0', 'see this', 'see this', 1],
-  ['0.2.0', 'plan.pdf', 'plan.pdf', 1],
-])('with %s, deleting the last file of the message "%s" leaves "%s"', (version, text, left, kind) => {
-  using facility = new ErasureFacility(version)
+  ['plan.pdf', '', 2],
+  ['see this', 'see this', 1],
+])('deleting the last file of the message "%s" leaves "%s"', (text, left, kind) => {
+  using facility = new ErasureFacility()
   facility.addByRole([kaja])
   facility.upload(1, 'plan.pdf', kaja)
   const seq = facility.send(kaja, text, [1])

@@ -7,15 +7,8 @@ import type { Row } from '@holdfast/db'
 import type { Applying, Handler, Handlers } from '../applying.ts'
 import { builtInPrograms } from '../built-in-programs.ts'
 import type { PersonRecord } from '../directory.ts'
-import { erasedFileName, erasedPersonName, scrubbedPeopleKey, unscrubbedPeople } from '../erased.ts'
-import { coreSupports } from '../feature-gates.ts'
-import {
-  handoverNames,
-  namePatterns,
-  replaceItems,
-  withoutLegacyFiles,
-  withoutLegacyNames,
-} from '../references/legacy-texts.ts'
+import { erasedFileName, erasedPersonName, unscrubbedPeople } from '../erased.ts'
+import { replaceItems, withoutLegacyFiles, withoutLegacyNames } from '../references/legacy-texts.ts'
 import { storeSetting } from '../store-setting.ts'
 import { scrubExpiredFiles } from './erased-files.ts'
 import { addedNoticeSql, parseAddedNotice } from './members.ts'
@@ -53,7 +46,7 @@ export function scrubNames(
   scrubLegacyTexts(applying, erased)
   scrubUndelivered(applying, erased, [...fileNames, ...scrubExpiredFiles(applying, nos)])
   for (const login of erased.flatMap(({ logins }) => logins)) scrubLogin(applying, login)
-  const key = scrubbedPeopleKey(applying.directory)
+  const key = 'scrubbed-copies'
   storeSetting(applying, key, [...applying.directory.settings.get(key), ...nos])
 }
 
@@ -81,7 +74,7 @@ function formerNames(applying: Applying, person: PersonRecord): FormerNames {
     "SELECT event ->> 'actorName' AS name FROM audit_event WHERE actor = ? AND json_valid(event) ORDER BY seq LIMIT 1",
     person.id,
   )
-  // 0.1.0 let a new account take the login name of an erased one.
+  // A login name that a current account has is left alone.
   const logins = [...new Set([person.name, events[0]?.name, asActor?.name])].filter(
     (name): name is string => typeof name === 'string' && !applying.directory.peopleByName.has(name),
   )
@@ -113,7 +106,7 @@ function scrubbedNotice(
     const current = personNos.map((no) => directory.peopleByNo.get(no)?.displayName ?? erasedPersonName)
     return before + current.join(', ') + after
   }
-  // Notices of 0.2.0 have only the names.
+  // The notice has only the names.
   const held = erased
     .flatMap(({ displayNames }) => displayNames)
     .filter(({ fromSeq, untilSeq }) => fromSeq <= auditSeq && auditSeq < untilSeq)
@@ -124,27 +117,16 @@ function scrubbedNotice(
 /** These texts do not identify the people whom they name, so a namesake loses the name there too. */
 function scrubLegacyTexts(applying: Applying, erased: readonly FormerNames[]): void {
   const { directory } = applying
-  const isLinked = coreSupports(directory, 'linkedCopies')
-  const senders = isLinked
-    ? builtInPrograms(directory)
-    : [directory.people.get(directory.settings.get('alarms.sender') ?? '') ?? []].flat()
-  // Until then, every node must change the same rows as 0.4.0.
-  const [scope, patterns] = isLinked
-    ? ["data ->> 'nodeText' IS NULL", namePatterns]
-    : ["clientId > 'handover-' AND clientId < 'handover.'", [handoverNames]]
+  const senders = JSON.stringify(builtInPrograms(directory).map(({ no }) => no))
   for (const { id, erasedAt, displayNames } of erased) {
     const names = displayNames.map(({ name }) => name)
     for (const { key, body, source } of applying.all<{ key: number; body: string; source: string | null }>(
       `SELECT key, body, data ->> '$.escalates.from' AS source FROM message
-       WHERE sender IN (SELECT value FROM json_each(?)) AND +at <= ? AND ${scope}
+       WHERE sender IN (SELECT value FROM json_each(?)) AND +at <= ? AND data ->> 'nodeText' IS NULL
        AND EXISTS (SELECT 1 FROM json_each(?) WHERE instr(body, value) > 0) ORDER BY +key`,
-      ...[
-        JSON.stringify(senders.map(({ no }) => no)),
-        isLinked ? erasedAt : Number.MAX_SAFE_INTEGER,
-        JSON.stringify(names),
-      ],
+      ...[senders, erasedAt, JSON.stringify(names)],
     )) {
-      const scrubbed = withoutLegacyNames(source === id ? withoutLegacyFiles(body) : body, patterns, names)
+      const scrubbed = withoutLegacyNames(source === id ? withoutLegacyFiles(body) : body, names)
       if (scrubbed !== body) rewriteText(applying, key, scrubbed)
     }
   }
@@ -157,8 +139,7 @@ function scrubUndelivered(
   files: readonly string[],
 ): void {
   const { directory } = applying
-  const isLinked = coreSupports(directory, 'linkedCopies')
-  const programs = isLinked ? builtInPrograms(directory).map(({ id }) => id) : []
+  const programs = builtInPrograms(directory).map(({ id }) => id)
   const names = erased.flatMap(({ displayNames }) => displayNames.map(({ name }) => name))
   const withoutFiles = (list: string) => replaceItems(list, files, erasedFileName)
   for (const row of applying.all<Row<'set_aside', 'personId' | 'clientId' | 'body' | 'reason' | 'operation'>>(
@@ -172,10 +153,10 @@ function scrubUndelivered(
     const stored = { body: row.body, operation: JSON.parse(row.operation ?? '{}') }
     const current = withoutErasedPeople(directory, stored)
     const body =
-      isLinked && stored.operation.nodeText !== undefined
+      stored.operation.nodeText !== undefined
         ? current.body
         : programs.includes(personId)
-          ? withoutLegacyNames(row.body, namePatterns, names)
+          ? withoutLegacyNames(row.body, names)
           : parseAddedNotice(row) === null
             ? withoutFiles(row.body)
             : scrubbedNotice(applying, row, erased)

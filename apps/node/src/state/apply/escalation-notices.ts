@@ -27,7 +27,7 @@ export function announceRecipients(
   if (channel === undefined || channel.kind === 'open' || !coreSupports(directory, 'escalationAccess')) return
   const post = (suffix: readonly (number | string)[], text: NodeText) => {
     const clientId = ['added', applying.auditSeq, channel.no, ...suffix].join('-')
-    append(applying, { channel, person: by, clientId, kind: 'notice', ...writtenByNode(applying, text) })
+    append(applying, { channel, person: by, clientId, kind: 'notice', ...writtenByNode(text) })
   }
   const outside = [...new Set(people)]
     .flatMap((id) => directory.people.get(id) ?? [])
@@ -60,7 +60,7 @@ export function announceTarget(
     person: by,
     clientId: ['target', applying.auditSeq, target.no].join('-'),
     kind: 'notice',
-    ...writtenByNode(applying, msg`Unanswered alarms of #${source.name ?? ''} now escalate to this channel.`),
+    ...writtenByNode(msg`Unanswered alarms of #${source.name ?? ''} now escalate to this channel.`),
   })
 }
 
@@ -72,7 +72,7 @@ export function announceRemovedTargets(
   const { directory } = applying
   const post = (channel: ChannelRecord, text: NodeText) => {
     const clientId = ['untarget', applying.auditSeq, channel.no, channel.head].join('-')
-    append(applying, { channel, person: by, clientId, kind: 'notice', ...writtenByNode(applying, text) })
+    append(applying, { channel, person: by, clientId, kind: 'notice', ...writtenByNode(text) })
   }
   const targets = ids.filter((id) => id !== source.id).flatMap((id) => directory.channels.get(id) ?? [])
   for (const target of targets.filter(({ kind }) => kind === 'announcement'))

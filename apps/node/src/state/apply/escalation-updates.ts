@@ -121,7 +121,7 @@ function post(applying: Applying, alarm: Alarm, copies: readonly Alarm[], update
     const ref = { channel: source.id, from: sender.id, id: alarm.id.slice(sender.id.length + 1) }
     // With `escalates`, its quote follows the original like that of any other copy.
     const data: MessageData = {
-      ...nodeTextData(directory, body, text),
+      ...nodeTextData(body, text),
       ...(quote && { escalates: { ...ref, step: copy.step, seq: alarm.seq } }),
     }
     append(applying, {

@@ -7,7 +7,6 @@ import { type Applying, type Handler, type Handlers, refuse } from '../applying.
 import type { Actor } from '../commands.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
 import { factorTime, lackingFactor } from '../factor-demand.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { refuseProviderAccount } from '../identities/local-password.ts'
 import { tell } from '../notices.ts'
 import { storeSetting } from '../store-setting.ts'
@@ -91,7 +90,7 @@ const use: Handler<UsePayload> = (applying, p, actor) => {
   const off = factor.kind === 'code' ? p.ahead - factor.drift : 0
   // Passkeys that are copied between a person's devices do not count.
   const isUncounted = factor.kind === 'passkey' && p.counter === 0 && factor.counter === 0
-  const canResync = factor.kind === 'code' && coreSupports(applying.directory, 'totpResync')
+  const canResync = factor.kind === 'code'
   const isResync = canResync && p.isResync === true
   const spent: number[] = canResync ? [...JSON.parse(factor.spent), factor.counter].slice(-maxSpent) : []
   const isInSequence = (p.counter > factor.counter || isUncounted) && Math.abs(off) <= codeWindow

@@ -144,7 +144,7 @@ test('regression: who left the channel, or finds it archived, takes no file out 
   archive(true)
   expect(remove()).toMatchObject({ refused: ['channel-archived', expect.any(String)] })
   archive(false)
-  const gone = { id: idOf('c', 1), members: [idOf('p', 2)], groups: [], byRole: true }
+  const gone = { id: idOf('c', 1), members: [idOf('p', 2)], groups: [] }
   expect(machine.control('channel.removeMembers', gone)).toMatchObject({ value: null })
   expect(remove()).toMatchObject({ refused: ['not-member', expect.any(String)] })
   const reader = { personNo: 2, uses: machine.db.prepare(usesSql).pluck().all(plan.id) as number[] }

@@ -19,7 +19,6 @@ import {
 } from '../conversation.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
 import { facilitySettings } from '../facility-settings.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { admitFile, channelFault, filesKeptFrom, type Sum } from '../file-rules.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import { type TargetRow, targetSql } from '../operations/target.ts'
@@ -283,7 +282,6 @@ export function eraseFilesOf(applying: Applying, personNo: number): string[] {
     personNo,
   )
   const gone = new Set(ids)
-  const isScrubbed = coreSupports(applying.directory, 'nameScrubbing')
   for (const { key, body, files } of applying.all<MessageWithFiles>(
     `SELECT key, body, files FROM message WHERE key IN (SELECT key FROM file_use WHERE fileId IN (${ofPerson}))`,
     personNo,
@@ -293,7 +291,7 @@ export function eraseFilesOf(applying: Applying, personNo: number): string[] {
     )
     applying.run('UPDATE message SET files = ? WHERE key = ?', JSON.stringify(views), key)
     applying.changed('messages', `${key}-${key}`)
-    if (isScrubbed) scrubFileNames(applying, { key, body, files: JSON.stringify(views) }, gone)
+    scrubFileNames(applying, { key, body, files: JSON.stringify(views) }, gone)
   }
   applying.run(`DELETE FROM file_use WHERE fileId IN (${ofPerson})`, personNo)
   forgetUnused(applying, ids)
@@ -350,8 +348,7 @@ const remove: Handler<{ id: string; entry: string }> = (applying, { id, entry },
     const left = before.filter((each) => each.id !== id).map((each) => withoutPreview(each, id))
     const views = left.length === 0 ? null : JSON.stringify(left)
     // A text that only names the files names those that are left. With the last file, the message is deleted.
-    const followsFiles = left.length > 0 || coreSupports(applying.directory, 'nameScrubbing')
-    const text = followsFiles && body === fileNames(before) ? fileNames(left) : body
+    const text = body === fileNames(before) ? fileNames(left) : body
     const formerData = applying.get<TargetRow>(targetSql, key)?.data ?? null
     const data = text === '' ? null : formerData
     const { seq } = append(applying, {

@@ -4,12 +4,10 @@
  */
 import type { Applying } from '../applying.ts'
 import type { PersonRecord } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { dropEdgeInvitations } from './edges.ts'
 
 export function dropGivenPowers(applying: Applying, { id, name }: Pick<PersonRecord, 'id' | 'name'>): void {
   applying.run('DELETE FROM "grant" WHERE createdBy = ?', id)
-  if (!coreSupports(applying.directory, 'accessRules')) return
   applying.run('DELETE FROM invitation WHERE createdBy = ? AND usedAt IS NULL', name)
   dropEdgeInvitations(applying, name)
 }

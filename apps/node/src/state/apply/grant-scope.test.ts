@@ -8,9 +8,9 @@ const id = idOf('gr', 11)
 
 /** @returns a way to apply commands with the new grant */
 function granted(machine: TestMachine, action: string, input: unknown) {
-  expect(
-    machine.control('grant.createScoped', { id, hash: 'h', action, input, uses: 9, lifeMs: 9e9 }),
-  ).toEqual(done)
+  expect(machine.control('grant.create', { id, hash: 'h', action, input, uses: 9, lifeMs: 9e9 })).toEqual(
+    done,
+  )
   return (name: string, payload: unknown) => machine.control(name, payload, { ...owner, grant: id })
 }
 
@@ -78,13 +78,9 @@ test('a retention grant sets only retention, of its channels, down to its minimu
   expect(update({ retentionDays: null })).toEqual(done)
 })
 
-test('revoking a grant stops a call whose use was already counted, once every node runs 0.3.0', () => {
+test('revoking a grant stops a call whose use was already counted', () => {
   using machine = new TestMachine().setUp().populate()
   const script = granted(machine, 'scope.staff', { roles: ['operator'] })
   machine.control('grant.revoke', { id })
   expect(script('person.setRole', { id: member, role: 'owner' })).toEqual(refused('revoked', 'wrong-code'))
-  machine.db.exec("UPDATE node SET version = '0.2.0'")
-  machine.restart()
-  // As version 0.2.0 applies it, for a grant of one fixed call.
-  expect(script('person.setRole', { id: member, role: 'auditor' })).toEqual(done)
 })

@@ -6,7 +6,6 @@ import { type GrantScope, isScopeAction } from '@holdfast/api/contract/grant-sco
 import type { Role } from '@holdfast/api/contract/policy'
 import { type Applying, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
-import { coreSupports } from '../feature-gates.ts'
 
 type Limits<Action> = Extract<GrantScope, { action: Action }>['input']
 
@@ -21,11 +20,7 @@ function limitsOf<Action extends GrantScope['action']>(
     'SELECT action, input FROM "grant" WHERE id = ?',
     actor.grant,
   )
-  if (grant === undefined)
-    // Version 0.2 completes a call whose grant was revoked after its use was counted.
-    return coreSupports(applying.directory, 'scopedGrants')
-      ? refuse('wrong-code', 'This grant was revoked.')
-      : null
+  if (grant === undefined) return refuse('wrong-code', 'This grant was revoked.')
   if (!isScopeAction(grant.action)) return null
   if (grant.action !== action) outOfScope('This grant does not cover this operation.')
   return JSON.parse(grant.input)

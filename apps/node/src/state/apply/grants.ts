@@ -86,7 +86,4 @@ export const grantHandlers = {
   'grant.create': { apply: create, by: 'person' },
   'grant.revoke': { apply: revoke, by: 'person' },
   'grant.use': { apply: use, by: 'person' },
-  // 0.3.0 and 0.4.0 propose a grant with a scope under these names.
-  'grant.createScoped': { apply: create, by: 'person' },
-  'grant.useScoped': { apply: use, by: 'person' },
 } satisfies Handlers

@@ -5,7 +5,6 @@ import { groupChangeRefusal } from '@holdfast/api/contract/permissions/channels'
 import { demand } from '@holdfast/api/contract/permissions/refusal'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { groupFactsOf } from '../group-facts.ts'
 import { changeMembers } from './members.ts'
 import { personOf } from './people.ts'
@@ -18,7 +17,6 @@ function admitChange(applying: Applying, change: 'add' | 'remove', groupId: stri
   const { directory } = applying
   const by = directory.people.get(actor.id)
   const channels = directory.channelsWithGroup(groupId).map(({ id }) => id)
-  if (!coreSupports(directory, 'accessRules')) return channels
   // The system's own actor has no account, and therefore no rights.
   const user = by ?? { id: actor.id, no: 0, role: 'member' }
   demand(groupChangeRefusal(change, user, groupFactsOf(directory, groupId, user)))

@@ -7,7 +7,6 @@ import { linkableRefusal } from '@holdfast/api/contract/permissions/accounts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import type { RefusedChange } from '../identities/account-change.ts'
 import { credentialsSince, devicesSince, linkCutoff, unlinkCutoff } from '../identities/holder-credentials.ts'
 import { identityOf, providerTitles } from '../identities/identity.ts'
@@ -43,7 +42,6 @@ function removeHolder(
   { id }: PersonRecord,
   { cutoff, actor, reason }: { cutoff: number; actor: Actor; reason: string },
 ): object {
-  if (!coreSupports(applying.directory, 'linkRevocation')) return {}
   const revoked = credentialsSince(applying, id, cutoff)
   const sessions = endSessions(applying, id)
   for (const each of devicesSince(applying, id, cutoff)) {
@@ -108,11 +106,10 @@ const unlink: Handler<IdentityUnlink> = (applying, p, actor) => {
   const cause = { cutoff: unlinkCutoff(applying, person, p), actor, reason: 'the account was unlinked' }
   const revoked = removeHolder(applying, person, cause)
   // Presence stores this time with a delay. Without it and a password, the account would count as unused, and a reset would hide no history.
-  if (coreSupports(applying.directory, 'linkRevocation'))
-    applying.run(
-      'UPDATE person SET lastSeenAt = coalesce(lastSeenAt, (SELECT max(signedInAt) FROM identity WHERE personId = person.id)) WHERE id = ?',
-      personId,
-    )
+  applying.run(
+    'UPDATE person SET lastSeenAt = coalesce(lastSeenAt, (SELECT max(signedInAt) FROM identity WHERE personId = person.id)) WHERE id = ?',
+    personId,
+  )
   applying.run('DELETE FROM identity WHERE personId = ? AND provider = ?', personId, provider)
   applying.run('UPDATE person SET updatedAt = ? WHERE id = ?', applying.at, personId)
   endSessions(applying, personId)

@@ -76,7 +76,7 @@ test('nobody can join or unarchive a channel before its history is complete', ()
 
 test('an administrator cannot add anybody to a private channel before its history is complete', () => {
   using machine = importing()
-  const payload = { id: channelId, members: [ownerId], groups: [], byRole: true }
+  const payload = { id: channelId, members: [ownerId], groups: [] }
   expect(machine.control('channel.addMembers', payload)).toEqual({
     refused: ['conflict', expect.stringContaining('not finished')],
   })

@@ -111,7 +111,7 @@ export function markSince(
       person: by,
       clientId: `lost-${applying.auditSeq}-${channel.no}`,
       kind: 'notice',
-      ...writtenByNode(applying, noticeOf(marked, name)),
+      ...writtenByNode(noticeOf(marked, name)),
       target: seqOf(first),
     })
   }

@@ -37,7 +37,7 @@ function facility(): TestMachine {
 }
 
 const add = (machine: TestMachine, members: string[], actor = owner, id = channel) =>
-  machine.control('channel.addMembers', { id, members, groups: [], byRole: false }, actor)
+  machine.control('channel.addMembers', { id, members, groups: [] }, actor)
 const readsFrom = (machine: TestMachine, personId: string, id = channel) => {
   const { people, channels } = machine.machine.directory
   return channels.get(id)?.members.get(people.get(personId)?.no ?? 0)?.from
@@ -59,7 +59,7 @@ test('regression: whom a role puts into a channel, themselves too, reads from th
 test('who becomes a manager by a role shares no history; another manager does', () => {
   using machine = facility()
   add(machine, [eva], by(eva))
-  const promote = { id: channel, person: eva, role: 'manager', byRole: true }
+  const promote = { id: channel, person: eva, role: 'manager' }
   expect(machine.control('channel.setMemberRole', promote, by(eva))).toEqual(done)
   add(machine, [fred, eva], by(eva))
   expect([readsFrom(machine, eva), readsFrom(machine, fred)]).toEqual([3, 5])
@@ -72,7 +72,7 @@ test('who left and comes back by a role has lost the past', () => {
   using machine = facility()
   add(machine, [fred])
   expect(readsFrom(machine, fred)).toBe(1)
-  const gone = { id: channel, members: [fred], groups: [], byRole: false }
+  const gone = { id: channel, members: [fred], groups: [] }
   expect(machine.control('channel.removeMembers', gone)).toEqual(done)
   add(machine, [fred], by(eva))
   expect(readsFrom(machine, fred)).toBe(3)

@@ -4,13 +4,11 @@
  */
 
 import { memberChangeRefusal, notManager } from '@holdfast/api/contract/permissions/channels'
-import { isManager } from '@holdfast/api/contract/permissions/facts'
 import { demand } from '@holdfast/api/contract/permissions/refusal'
 import type { Applying } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import { factsOf, type Participant } from '../conversation.ts'
 import type { ChannelRecord, Membership, PersonRecord } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { storeSetting } from '../store-setting.ts'
 import { actsByRole, announceGroups, announceMembers } from './access-notices.ts'
 import { closeCompleteAlarms } from './alarms.ts'
@@ -52,8 +50,6 @@ export function changeMembers(
     .map((channel) => ({ ...channel, members: affectedMembers(applying, channel.id, rest) }))
   change()
   for (const channel of before) applying.changed('channel', channel.id, rest.people)
-  // Before, everybody read everything.
-  if (!coreSupports(applying.directory, 'accessRules')) return
   for (const channel of before) settle(applying, channel, rest)
 }
 
@@ -115,7 +111,7 @@ function settle(applying: Applying, before: ChannelRecord, change: Change): void
     return
   }
   if (people !== undefined && came.length > 1) {
-    // Nodes of every version must store the same text.
+    // Every node must store the same text.
     const ranks = new Map(directory.orderedMembers(channel).map((no, rank) => [no, rank]))
     came.sort((a, b) => (ranks.get(a.no) ?? 0) - (ranks.get(b.no) ?? 0))
   }
@@ -158,7 +154,7 @@ export function setSelfAppointed(
 /** SQL condition for the client ids of these notices. */
 export const addedNoticeSql = "clientId > 'added-' AND clientId < 'added.'"
 
-/** Splits a stored notice around its list of names; null: it is another message. Before 0.3.0, `personNos` is empty. */
+/** Splits a stored notice around its list of names; null: it is another message. `personNos` is empty if its client ID lists none. */
 export function parseAddedNotice({ clientId, body }: { clientId: string; body: string }): {
   auditSeq: number
   personNos: number[]
@@ -178,15 +174,7 @@ export function parseAddedNotice({ clientId, body }: { clientId: string; body: s
 }
 
 /** @throws HoldfastError `forbidden` */
-export function demandManager(
-  applying: Applying,
-  channel: ChannelRecord,
-  { actor, byRole }: { actor: Actor; byRole: boolean },
-): void {
+export function demandManager(applying: Applying, channel: ChannelRecord, actor: Actor): void {
   const person = applying.directory.people.get(actor.id)
-  if (coreSupports(applying.directory, 'accessRules'))
-    demand(person ? memberChangeRefusal(person, factsOf(channel, person)) : notManager)
-  // The proposer has looked at the role.
-  else if (!byRole && actor.id !== 'system' && !(person && isManager(factsOf(channel, person))))
-    demand(notManager)
+  demand(person ? memberChangeRefusal(person, factsOf(channel, person)) : notManager)
 }

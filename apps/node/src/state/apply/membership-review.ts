@@ -42,5 +42,5 @@ const review: Handler<Record<string, never>> = (applying, _payload, actor) => {
 }
 
 export const membershipReviewHandlers = {
-  'channel.reviewMemberships': { apply: review, by: 'node', feature: 'membershipOrigins' },
+  'channel.reviewMemberships': { apply: review, by: 'node' },
 } satisfies Handlers

@@ -40,8 +40,8 @@ export type OnMessage = (
 export const timeAtSql = 'SELECT at FROM message WHERE key = ?'
 
 /** Nobody could delete such a message. */
-function refuseForgedNotice({ directory }: Applying, message: { clientId: string; body: string }): void {
-  if (isProtectedNotice(directory, message))
+function refuseForgedNotice(message: { clientId: string; body: string }): void {
+  if (isProtectedNotice(message))
     refuse('forbidden', msg`Only the node itself may post a notice of staff access.`)
 }
 
@@ -52,7 +52,7 @@ export function applyMessage(
 ): Stored {
   const { channelNo, personNo, clientId, body, priority, target: reply, files, writtenAt, edge } = operation
   if (body === '') refuse('bad-request', msg`A message cannot be empty.`)
-  refuseForgedNotice(applying, operation)
+  refuseForgedNotice(operation)
   if (reply !== null && (reply < 1 || reply > channel.head))
     refuse('not-found', msg`Cannot reply to entry ${reply}: it does not exist in this channel.`)
   const earlier = files && storedBefore(applying, { channelNo, personNo, clientId, kind: 'text' })
@@ -79,7 +79,7 @@ export const applyEdit: OnMessage = (applying, operation, { channel, person, row
   const { clientId, body, edge, seen } = operation
   const target = seqOf(row.key)
   if (body === '') refuse('bad-request', msg`A message cannot be empty.`)
-  refuseForgedNotice(applying, { clientId: row.clientId, body })
+  refuseForgedNotice({ clientId: row.clientId, body })
   if (seen !== undefined && row.revision !== null && row.revision > seen) {
     // An edge node forwards edits in the order written, so one that came through the same node is older.
     const key = messageKey(channel.no, row.revision)

@@ -1,6 +1,5 @@
 /** The configuration of single sign-on, and the audit events of refused sign-ins. */
 import { type Handler, type Handlers, refuse } from '../applying.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { type OidcSetting, oidcSettingOf } from '../identities/oidc.ts'
 import { storeSetting } from '../store-setting.ts'
 
@@ -16,7 +15,6 @@ const set: Handler<OidcSetting & { caFingerprints: string[] }> = (
     config ?? previous.config ?? refuse('not-found', 'Single sign-on is not set up.')
   const { nameClaim, groupsClaim, requiredGroup, mappings } = rest
   const isSecretChanged = sealedSecret !== previous.sealedSecret
-  const hasOptions = coreSupports(applying.directory, 'ssoOptions')
   const roleMappings = mappings.filter(({ role }) => role !== undefined)
   applying.audit(actor, {
     action: config === null ? 'sso.removed' : 'sso.configured',
@@ -30,8 +28,8 @@ const set: Handler<OidcSetting & { caFingerprints: string[] }> = (
         nameClaim,
         groupsClaim,
         requiredGroup,
-        ...(hasOptions && config.idTokenOnly && { idTokenOnly: true }),
-        ...(hasOptions && config.trustPromptLogin && { trustPromptLogin: true }),
+        ...(config.idTokenOnly && { idTokenOnly: true }),
+        ...(config.trustPromptLogin && { trustPromptLogin: true }),
         mappings: mappings.length,
         roles: [...new Set(roleMappings.map(({ role }) => role))],
       }),

@@ -6,7 +6,6 @@ import { admitAlarmDeletion, admitParticipant, isAlarmOperation } from '../alarm
 import { AlarmRows } from '../alarms/alarm-rows.ts'
 import { type Applying, refuse } from '../applying.ts'
 import type { Participant } from '../conversation.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import { admitTarget, type TargetRow, targetSql, withRemainingTarget } from '../operations/target.ts'
@@ -73,8 +72,7 @@ export function applyOperation(applying: Applying, operation: Operation): Stored
 
 /** An alarm that has outlasted the retention of its first message is still addressed by that message's ID. */
 function keptAlarmKey(applying: Applying, { name, queued }: Operation): number | undefined {
-  if (!queued || !isAlarmOperation(name) || !coreSupports(applying.directory, 'linkedCopies'))
-    return undefined
+  if (!queued || !isAlarmOperation(name)) return undefined
   const alarm = new AlarmRows(applying).ofRef(queued)
   return alarm && messageKey(alarm.channelNo, alarm.seq)
 }
@@ -87,9 +85,9 @@ function onMessage(apply: OnMessage): Handler {
     const earlier =
       kindNumber(kind) < 0 ? null : storedBefore(applying, { channelNo, personNo, clientId, kind })
     if (earlier) return earlier
-    const admitted = withRemainingTarget(operation, new AlarmRows(applying), applying.directory)
+    const admitted = withRemainingTarget(operation, new AlarmRows(applying))
     const found = applying.get<TargetRow>(targetSql, messageKey(channelNo, admitted.target ?? 0))
-    const row = admitTarget(admitted, found, by, applying.directory)
+    const row = admitTarget(admitted, found, by)
     return apply(applying, operation, { ...by, row: { ...row, key: messageKey(channelNo, target ?? 0) } })
   }
 }

@@ -56,7 +56,7 @@ test.each([
   ['device.revoke', { id: pager, reason: '' }, 'revoked'],
   ['person.endSessions', { id: person }, 'revoked'],
   ['person.setPassword', { id: person, passwordHash: 'new', mustChange: true, keepSession: null }, 'revoked'],
-  ['person.erase', { id: person }, undefined],
+  ['person.eraseAndKeepName', { id: person }, undefined],
 ] as const)('%s by an owner ends the pager together with its credential', (command, payload, status) => {
   using machine = withPager()
   expect(machine.control(command, payload)).toEqual(done)

@@ -14,7 +14,7 @@ test('the last active owner stays owner, active and unerased', () => {
   expect(machine.control('person.suspend', { id: cara })).toEqual(done)
   for (const [name, more] of [
     ['person.suspend', {}],
-    ['person.erase', {}],
+    ['person.eraseAndKeepName', {}],
     ['person.setRole', { role: 'member' }],
   ] as const)
     expect(machine.control(name, { id: ownerId, ...more })).toEqual(refusedWith('conflict'))
@@ -83,7 +83,7 @@ test('regression: nobody gets a name that looks like that of an erased person', 
 test('erasing takes the personal data and leaves the talk', () => {
   using machine = new TestMachine().setUp().populate()
   machine.apply([[commandTypes.message, 1, 2, 'mine', 'what anna said', 0, null]])
-  expect(machine.control('person.erase', { id: anna })).toEqual(done)
+  expect(machine.control('person.eraseAndKeepName', { id: anna })).toEqual(done)
   const { directory } = machine.machine
   expect(directory.people.get(anna)).toMatchObject({
     name: 'erased-2',
@@ -103,7 +103,7 @@ test('erasing takes the personal data and leaves the talk', () => {
 
 test('a suspended person sends nothing, and has the same role when they return', () => {
   using machine = new TestMachine().setUp().populate()
-  machine.control('channel.addMembers', { id: idOf('c', 1), members: [dora], groups: [], byRole: true })
+  machine.control('channel.addMembers', { id: idOf('c', 1), members: [dora], groups: [] })
   const say = (id: string) => machine.apply([[commandTypes.message, 1, 5, id, 'hello', 0, null]]).outcomes[0]
   expect(say('a')).toEqual(refusedWith('session-ended'))
   expect(machine.control('person.resume', { id: dora })).toEqual(done)

@@ -18,7 +18,6 @@ import { type Applying, type Handler, type Handlers, refuse } from '../applying.
 import { builtInPrograms, isBuiltIn } from '../built-in-programs.ts'
 import type { Actor } from '../commands.ts'
 import type { PersonRecord } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { refuseProviderAccount } from '../identities/local-password.ts'
 import { tell } from '../notices.ts'
 import { isPagerSession } from '../pager-session.ts'
@@ -71,7 +70,7 @@ const userOf = ({ directory }: Applying, { id }: Actor): User =>
 const accountFacts = ({ directory }: Applying, person: PersonRecord): AccountFacts => ({
   ...person,
   isProgram: person.can !== null,
-  isBuiltIn: coreSupports(directory, 'builtInPrograms') && isBuiltIn(directory, person.id),
+  isBuiltIn: isBuiltIn(directory, person.id),
 })
 
 /** Checked here, because roles may have changed since the request. @throws HoldfastError */
@@ -126,11 +125,9 @@ export const addPerson: Handler<PersonAddPayload> = (applying, p, actor) => {
   const by = applying.directory.people.get(actor.id)
   demand(grantRefusal(userOf(applying, actor), p.role))
   demandStaffScope(applying, actor, { kind: p.kind, roles: [p.role] })
-  const isPresent = coreSupports(applying.directory, 'accessRules')
-  if (isPresent && p.kind === 'service' && p.passwordHash !== null)
+  if (p.kind === 'service' && p.passwordHash !== null)
     demand(servicePasswordRefusal(userOf(applying, actor), p.name))
-  const isKept =
-    !isPresent || (by !== undefined && mayLeaveFirstPassword(by.role) && actor.grant === undefined)
+  const isKept = by !== undefined && mayLeaveFirstPassword(by.role) && actor.grant === undefined
   const mustChange = p.mustChange || (!isKept && p.kind === 'person' && p.passwordHash !== null)
   insertPerson(applying, { ...p, mustChange })
   const channels = joinDefaultChannels(applying, p.id)
@@ -185,13 +182,12 @@ const setRole: Handler<{ id: string; role: Role }> = (applying, p, actor) => {
     target: p.id,
     detail: { name: person.name, before: person.role, after: p.role },
   })
-  if (coreSupports(applying.directory, 'alarmLifecycle')) closeCompleteAlarms(applying, actor)
+  closeCompleteAlarms(applying, actor)
 }
 
 /** A way back into an account ends when somebody else decides about it. */
 function voidRecoveryCodes(applying: Applying, { id }: PersonRecord): void {
-  if (coreSupports(applying.directory, 'accessRules'))
-    applying.run('DELETE FROM recovery_code WHERE personId = ?', id)
+  applying.run('DELETE FROM recovery_code WHERE personId = ?', id)
 }
 
 const suspend: Handler<{ id: string }> = (applying, { id }, actor) => {
@@ -238,9 +234,7 @@ const eraseAndKeepName: Handler<{ id: string; look?: string }> = (applying, p, a
   for (const hash of new Set([nameHash(name), p.look ?? nameHash(name)]))
     applying.run('INSERT OR IGNORE INTO former_name (hash) VALUES (?)', hash)
   erase(applying, p, actor)
-  const fileNames = eraseFilesOf(applying, no)
-  // Otherwise `person.scrubErased` follows.
-  if (coreSupports(applying.directory, 'nameScrubbing')) scrubNames(applying, [person], fileNames)
+  scrubNames(applying, [person], eraseFilesOf(applying, no))
 }
 
 const nameHash = (name: string): string => createHash('sha256').update(name).digest('hex')
@@ -311,12 +305,8 @@ const endAllSessions: Handler<{ id: string }> = (applying, { id }, actor) => {
 }
 
 /** Whether the person has to choose another password: who sets one for somebody else must not know it for long. */
-function setByAnother(
-  applying: Applying,
-  { person, actor, asked }: { person: PersonRecord; actor: Actor; asked: boolean },
-): boolean {
+function setByAnother(applying: Applying, person: PersonRecord, actor: Actor): boolean {
   demandRank(applying, actor, person)
-  if (!coreSupports(applying.directory, 'accessRules')) return asked
   if (person.kind === 'person') return true
   demand(servicePasswordRefusal(userOf(applying, actor), person.name))
   return false
@@ -332,9 +322,8 @@ const setPassword: Handler<{
   demand(programPasswordRefusal(accountFacts(applying, person)))
   refuseProviderAccount(person)
   demandSession(applying, p.keepSession)
-  const mustChange =
-    actor.id === p.id ? p.mustChange : setByAnother(applying, { person, actor, asked: p.mustChange })
-  if (actor.id !== p.id && coreSupports(applying.directory, 'accessRules')) closePast(applying, person, actor)
+  const mustChange = actor.id === p.id ? p.mustChange : setByAnother(applying, person, actor)
+  if (actor.id !== p.id) closePast(applying, person, actor)
   applying.run(
     'UPDATE person SET passwordHash = ?, mustChange = ?, failedLogins = 0, lockedUntil = 0, updatedAt = ? WHERE id = ?',
     p.passwordHash,
@@ -365,9 +354,8 @@ export const personHandlers = {
   'person.setRole': { apply: setRole, by: 'person' },
   'person.suspend': { apply: suspend, by: 'person' },
   'person.resume': { apply: resume, by: 'person' },
-  'person.resumeBuiltIn': { apply: resumeBuiltIn, by: 'node', feature: 'builtInPrograms' },
+  'person.resumeBuiltIn': { apply: resumeBuiltIn, by: 'node' },
   'person.unlock': { apply: unlock, by: 'person' },
-  'person.erase': { apply: erase, by: 'person' },
   'person.eraseAndKeepName': { apply: eraseAndKeepName, by: 'person' },
   'person.endSessions': { apply: endAllSessions, by: 'person' },
   'person.setPassword': { apply: setPassword, by: 'person' },

@@ -64,6 +64,6 @@ test('preferences are removed with the membership, also through a group, and wit
   machine.control('channel.leave', { id: idOf('c', 1) }, anna)
   machine.control('group.removeMembers', { id: idOf('g', 1), members: [anna.id] })
   expect(stored(machine)).toEqual([{}, { unreadFrom: 1, saved: [1] }])
-  machine.control('person.erase', { id: anna.id })
+  machine.control('person.eraseAndKeepName', { id: anna.id })
   expect(stored(machine)).toEqual([])
 })

@@ -108,5 +108,5 @@ function write(applying: Applying, personId: string, channelId: string, value: o
 
 export const preferenceHandlers = {
   'preference.setQuietHours': { apply: setQuietHours, by: 'person' },
-  'preference.setLanguage': { apply: setLanguage, by: 'person', feature: 'accountLanguage' },
+  'preference.setLanguage': { apply: setLanguage, by: 'person' },
 } satisfies Handlers

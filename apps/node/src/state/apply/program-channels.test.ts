@@ -18,14 +18,13 @@ const [anna, ben, cara, otto, hedy] = [
 const [panel, guards, ops] = [idOf('p', 9), idOf('c', 1), idOf('g', 1)]
 
 /** The helpdesk member ben is in the program's channel; hedy, of the helpdesk too, and the operator otto are not. */
-function facility({ version = '0.4.0', program = { can: ['post', 'device'] } } = {}) {
+function facility({ hasList = true, program = { can: ['post', 'device'] } } = {}) {
   const machine = new TestMachine().setUp().populate()
   const run = (name, payload, actor = owner) => expect(machine.control(name, payload, actor)).toEqual(done)
-  const setVersion = (to) => {
-    machine.db.prepare('UPDATE node SET version = ?').run(to)
+  const sql = (text) => {
+    machine.db.exec(text)
     machine.machine.load()
   }
-  setVersion(version)
   for (const [{ id, name }, role] of [
     [otto, 'operator'],
     [hedy, 'helpdesk'],
@@ -43,11 +42,12 @@ function facility({ version = '0.4.0', program = { can: ['post', 'device'] } } =
     ...{ id: panel, name: 'panel', displayName: 'Panel', channels: [guards], networks: ['10.0.0.1'] },
     ...{ token: { id: idOf('t', 1), hash: 'ab', lifeMs: null }, ...program },
   })
+  if (!hasList) sql("DELETE FROM setting WHERE key LIKE 'program.channels.%'")
   const { directory } = machine.machine
   let channels = 10
   return {
     [Symbol.dispose]: () => machine[Symbol.dispose](),
-    ...{ machine, directory, run, setVersion },
+    ...{ machine, directory, run, sql },
     create(name, actor, { members = [], groups = [], kind = 'open' } = {}) {
       const id = idOf('c', channels++)
       run(
@@ -57,10 +57,8 @@ function facility({ version = '0.4.0', program = { can: ['post', 'device'] } } =
       )
       return id
     },
-    add: (id, members, actor = owner) =>
-      run('channel.addMembers', { id, members, groups: [], byRole: true }, actor),
-    remove: (id, members, groups = []) =>
-      machine.control('channel.removeMembers', { id, members, groups, byRole: true }),
+    add: (id, members, actor = owner) => run('channel.addMembers', { id, members, groups: [] }, actor),
+    remove: (id, members, groups = []) => machine.control('channel.removeMembers', { id, members, groups }),
     greet: (actor) =>
       machine.control(
         'channel.direct',
@@ -120,20 +118,19 @@ test.each([[[panel]], [[]]])(
 )
 
 test('the update keeps the channels that staff gave to a program, and reports the subscriptions that it closes', () => {
-  using site = facility({ version: '0.3.0' })
+  using site = facility({ hasList: false })
   site.greet(anna)
   site.create('lounge', hedy, { members: [panel] })
   site.add(site.create('yard', otto), [panel], otto)
   site.create('gate', ben, { members: [panel] })
   site.create('former', cara, { members: [panel] })
-  site.run('person.erase', { id: cara.id })
+  site.run('person.eraseAndKeepName', { id: cara.id })
   site.run('group.create', { id: idOf('g', 5), name: 'devices', description: '', members: [panel] })
   site.create('staff', owner, { groups: [idOf('g', 5)] })
   site.create('trap', hedy, { groups: [idOf('g', 5)] })
   site.run('person.setRole', { id: hedy.id, role: 'operator' })
   expect(site.assigned()).toEqual(['channel1', 'former', 'gate', 'lounge', 'staff', 'trap', 'yard'])
 
-  site.setVersion('0.4.0')
   site.run('channel.reviewMemberships', {}, systemActor)
   expect(site.assigned()).toEqual(['channel1', 'former', 'gate', 'staff', 'yard'])
   const message = expect.stringContaining(': panel with anna, panel in lounge, panel in trap.')
@@ -144,16 +141,14 @@ test('the update keeps the channels that staff gave to a program, and reports th
 })
 
 test('the update keeps a program’s only channel, even if the helpdesk added it', () => {
-  using site = facility({ version: '0.3.0' })
+  using site = facility({ hasList: false })
   site.create('moved', hedy, { members: [panel] })
   site.remove(guards, [panel])
-  site.setVersion('0.4.0')
   site.run('channel.reviewMemberships', {}, systemActor)
   expect(site.assigned()).toEqual(['moved'])
 })
 
-const setRole = (site, id, { id: person }, role) =>
-  site.run('channel.setMemberRole', { id, person, role, byRole: true })
+const setRole = (site, id, { id: person }, role) => site.run('channel.setMemberRole', { id, person, role })
 
 test.each([
   ['leaving the group', (site) => site.run('group.removeMembers', { id: ops, members: [anna.id] })],
@@ -183,12 +178,12 @@ test("a group's member cannot be removed singly, and stays once added by name", 
 })
 
 test('the update ties earlier channel roles to their group, and reports those that have outlasted it', () => {
-  using site = facility({ version: '0.3.0' })
+  using site = facility({ hasList: false })
   const cases = site.create('cases', owner, { kind: 'group', groups: [ops] })
   for (const person of [anna, ben, cara]) setRole(site, cases, person, 'manager')
+  site.sql('UPDATE channel_member SET origin = NULL')
   site.add(cases, [cara.id])
   site.run('group.removeMembers', { id: ops, members: [ben.id] })
-  site.setVersion('0.4.0')
   site.run('channel.reviewMemberships', {}, systemActor)
   site.run('group.remove', { id: ops })
   expect([anna, ben, cara, owner].map((person) => site.member(cases, person)?.role)).toEqual([

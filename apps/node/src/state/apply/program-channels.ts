@@ -4,7 +4,6 @@ import type { Applying } from '../applying.ts'
 import { isBuiltIn } from '../built-in-programs.ts'
 import type { Actor } from '../commands.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { type History, isChosenForGroup } from '../membership-origins.ts'
 import { assignedChannels, isRouted } from '../program-channels.ts'
 import { storeSetting } from '../store-setting.ts'
@@ -17,12 +16,11 @@ interface Addition {
 }
 
 /**
- * Before 0.5.0, only devices and outgoing webhooks had a list. The other programs keep the channels that they are in.
+ * Gives a program without a list the channels that it is in, unless the node routes its messages.
  * Call it before a membership changes, so that no new one is among them.
  */
 export function listPresentChannels(applying: Applying): void {
   const { directory } = applying
-  if (!coreSupports(directory, 'sourceGuard')) return
   const unlisted = directory
     .programs()
     .filter(({ id, status }) => status !== 'erased' && !directory.settings.has(`program.channels.${id}`))

@@ -4,7 +4,6 @@ import { type IdentityProvider, mappableRoles } from '@holdfast/api/contract/ide
 import { type Applying, type Handler, refuse } from '../applying.ts'
 import { type Actor, systemActor } from '../commands.ts'
 import type { PersonRecord } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import type {
   AccountChange,
   AccountCreate,
@@ -48,8 +47,7 @@ export const provisionAccounts: Handler<{ provider: IdentityProvider; changes: A
     }
   })
   changeGroups(batch, applied)
-  const countsRoles = coreSupports(applying.directory, 'alarmLifecycle')
-  if (applied.some((change) => change.kind === 'suspend' || (countsRoles && change.role !== undefined)))
+  if (applied.some((change) => change.kind === 'suspend' || change.role !== undefined))
     closeCompleteAlarms(applying, actor)
   return refused
 }

@@ -9,7 +9,6 @@ import type { Row } from '@holdfast/db'
 import { AlarmRows } from '../alarms/alarm-rows.ts'
 import type { Applying, Handler, Handlers } from '../applying.ts'
 import { systemActor } from '../commands.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import { nodeTextData } from '../node-text-data.ts'
 import type { Operation } from '../operations/codec.ts'
@@ -33,13 +32,12 @@ interface TextChange {
   after: string | null
 }
 
-const isLinked = ({ directory }: Applying): boolean => coreSupports(directory, 'linkedCopies')
 const dataOf = ({ data }: Pick<EntryRow, 'data'>): MessageData => JSON.parse(data ?? '{}')
 
 /** Call it after any change of a message's text or files. @param before its row until then */
 export function followOriginal(applying: Applying, before: Content & { key: number }): void {
   const { key } = before
-  const row = isLinked(applying) ? applying.get<EntryRow>(entrySql, key) : undefined
+  const row = applying.get<EntryRow>(entrySql, key)
   if (row === undefined) return
   dropReferences(applying, key)
   if (row.data !== null) storeReferences(applying, key, row.data)
@@ -59,9 +57,8 @@ export function followOriginal(applying: Applying, before: Content & { key: numb
 
 /** Ends the copies of the entries in a range of keys. @param expire raises the channel's floor, but keeps the rows */
 export function followExpiry(applying: Applying, range: readonly [number, number], expire: () => void): void {
-  const copies = isLinked(applying) ? copiesOf(applying, ...range) : null
+  const copies = copiesOf(applying, ...range)
   expire()
-  if (copies === null) return
   for (const key of copies) if (key < range[0] || key >= range[1]) refresh(applying, key)
   dropReferences(applying, ...range)
   dropUndeliveredCopies(applying, range, 'ended')
@@ -79,11 +76,11 @@ export function withCurrentText<Result extends { seq: number; duplicate?: true }
 ): Result {
   const { channelNo, body, writtenAt = applying.at } = operation
   const data: MessageData = operation.data ?? {}
-  if ((data.nodeText ?? data.escalates) === undefined || !isLinked(applying)) return store(operation)
+  if ((data.nodeText ?? data.escalates) === undefined) return store(operation)
   const channelId = applying.directory.channelsByNo.get(channelNo)?.id ?? ''
   const copy = new CurrentCopy(applying, { channelId, body, data, writtenAt })
   const text = copy.text(copy.isOriginalOpen) ?? (copy.isOriginalGone ? deletedQuote : null)
-  const stored = store(text === null ? operation : { ...operation, ...withText(applying, data, text) })
+  const stored = store(text === null ? operation : { ...operation, ...withText(data, text) })
   const key = messageKey(channelNo, stored.seq)
   if (!stored.duplicate && hasEnded(applying, key, copy, text))
     revise(applying, key, { body: '', data: null })
@@ -116,12 +113,12 @@ const expireOrphans: Handler<Record<string, never>> = (applying) => {
 }
 
 export const referenceHandlers = {
-  'message.expireOrphans': { apply: expireOrphans, by: 'node', feature: 'linkedCopies' },
+  'message.expireOrphans': { apply: expireOrphans, by: 'node' },
 } satisfies Handlers
 
-function withText({ directory }: Applying, { nodeText: _, ...data }: MessageData, text: NodeText) {
+function withText({ nodeText: _, ...data }: MessageData, text: NodeText) {
   const body = inEnglish(text)
-  return { body, data: { ...data, ...nodeTextData(directory, body, text) } }
+  return { body, data: { ...data, ...nodeTextData(body, text) } }
 }
 
 /** An escalation that still rings for an open alarm is never deleted. */
@@ -143,7 +140,7 @@ function refresh(applying: Applying, key: number, change?: TextChange): void {
   const text = copy.text(rings)
   if (hasEnded(applying, key, copy, text)) revise(applying, key, { body: '', data: null })
   else if (text !== null) {
-    const current = withText(applying, data, text)
+    const current = withText(data, text)
     if (current.body !== row.body)
       revise(applying, key, { body: current.body, data: JSON.stringify(current.data) })
   } else if (change !== undefined && change.before !== change.after) {
@@ -159,12 +156,7 @@ function refresh(applying: Applying, key: number, change?: TextChange): void {
 
 /** Replaces the text of an entry that has no ID and values. */
 export function rewriteText(applying: Applying, key: number, body: string): void {
-  if (isLinked(applying))
-    revise(applying, key, { body, data: applying.get<EntryRow>(entrySql, key)?.data ?? null })
-  else {
-    applying.run('UPDATE message SET body = ? WHERE key = ?', body, key)
-    applying.changed('messages', `${key}-${key}`)
-  }
+  revise(applying, key, { body, data: applying.get<EntryRow>(entrySql, key)?.data ?? null })
 }
 
 /** An empty body deletes the entry. */

@@ -33,7 +33,7 @@ test('what was stored after all, or is of nobody any more, is not set aside', ()
   machine.apply([[commandTypes.message, 1, no, 'sent-again', 'hello', 0, null]])
   expect(setAside(machine, left('sent-again'), left('x', idOf('p', 99)))).toEqual({ value: 0 })
   setAside(machine, left('a'))
-  machine.control('person.erase', { id: anna.id })
+  machine.control('person.eraseAndKeepName', { id: anna.id })
   expect(waiting(machine)).toEqual([])
 })
 

@@ -54,7 +54,7 @@ export function withoutErasedPeople<Message extends Pick<LeftMessage, 'body' | '
   directory: Directory,
   message: Message,
 ): Message {
-  const before = nodeTextData(directory, message.body, message.operation?.nodeText)?.nodeText
+  const before = nodeTextData(message.body, message.operation?.nodeText)?.nodeText
   if (before === undefined) return message
   const { body, nodeText } = bodyFields(
     withoutNames(before, (id) => directory.people.get(id)?.status === 'erased'),
@@ -233,7 +233,7 @@ export function dropSetAside(applying: Applying, personId: string): void {
 
 export const setAsideHandlers = {
   'message.setAside': { apply: keep, by: 'node' },
-  'message.expireUndelivered': { apply: expire, by: 'node', feature: 'linkedCopies' },
+  'message.expireUndelivered': { apply: expire, by: 'node' },
   'message.settle': { apply: settle, by: 'person' },
-  'message.settleForProgram': { apply: settleForProgram, by: 'person', feature: 'undeliveredOperations' },
+  'message.settleForProgram': { apply: settleForProgram, by: 'person' },
 } satisfies Handlers

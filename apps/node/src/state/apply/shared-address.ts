@@ -29,6 +29,6 @@ const test: Handler<{ node: string }> = (applying, { node }, actor) =>
   })
 
 export const sharedAddressHandlers = {
-  'sharedAddress.set': { apply: set, by: 'person', feature: 'sharedAddress' },
-  'sharedAddress.test': { apply: test, by: 'person', feature: 'sharedAddress' },
+  'sharedAddress.set': { apply: set, by: 'person' },
+  'sharedAddress.test': { apply: test, by: 'person' },
 } satisfies Handlers

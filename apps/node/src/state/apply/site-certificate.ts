@@ -107,14 +107,12 @@ const reportFiles: Handler<{ node: string; view: CertificateView | null }> = (
   else applying.audit(actor, { action: 'certificate.removed', target: node, detail: { source: 'files' } })
 }
 
-const feature = 'siteCertificates'
-
 export const siteCertificateHandlers = {
-  'certificate.request': { apply: request, by: 'person', feature },
-  'certificate.install': { apply: install, by: 'node', feature },
-  'certificate.order': { apply: order, by: 'person', feature },
-  'certificate.orderFailed': { apply: orderFailed, by: 'node', feature },
-  'certificate.remove': { apply: remove, by: 'person', feature },
-  'certificate.delivered': { apply: delivered, by: 'node', feature },
-  'certificate.reportFiles': { apply: reportFiles, by: 'node', feature },
+  'certificate.request': { apply: request, by: 'person' },
+  'certificate.install': { apply: install, by: 'node' },
+  'certificate.order': { apply: order, by: 'person' },
+  'certificate.orderFailed': { apply: orderFailed, by: 'node' },
+  'certificate.remove': { apply: remove, by: 'person' },
+  'certificate.delivered': { apply: delivered, by: 'node' },
+  'certificate.reportFiles': { apply: reportFiles, by: 'node' },
 } satisfies Handlers

@@ -138,13 +138,11 @@ function change(applying: Applying, actor: Actor, { id, name, machine }: Site, u
   })
 }
 
-const feature = 'siteUpdates'
-
 export const siteUpdateHandlers = {
-  'siteUpdate.storeBundle': { apply: storeBundle, by: 'person', feature },
-  'siteUpdate.deleteBundle': { apply: deleteBundle, by: 'node', feature },
-  'siteUpdate.send': { apply: send, by: 'person', feature },
-  'siteUpdate.install': { apply: install, by: 'person', feature },
-  'siteUpdate.cancel': { apply: cancel, by: 'person', feature },
-  'siteUpdate.report': { apply: report, by: 'node', feature },
+  'siteUpdate.storeBundle': { apply: storeBundle, by: 'person' },
+  'siteUpdate.deleteBundle': { apply: deleteBundle, by: 'node' },
+  'siteUpdate.send': { apply: send, by: 'person' },
+  'siteUpdate.install': { apply: install, by: 'person' },
+  'siteUpdate.cancel': { apply: cancel, by: 'person' },
+  'siteUpdate.report': { apply: report, by: 'node' },
 } satisfies Handlers

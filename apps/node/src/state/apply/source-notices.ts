@@ -47,7 +47,6 @@ export function announceRouteChanges(
       clientId: ['source', applying.auditSeq, channel.no, channel.head].join('-'),
       kind: 'notice',
       ...writtenByNode(
-        applying,
         texts[change](by ? personValue(by) : 'Holdfast', namesOf(group.map((each) => each.program))),
       ),
     })

@@ -73,5 +73,5 @@ function compare(rules: readonly SourceRule[], others: readonly SourceRule[]) {
 }
 
 export const sourceRuleHandlers = {
-  'source.setRules': { apply: setRules, by: 'person', feature: 'alarmStates' },
+  'source.setRules': { apply: setRules, by: 'person' },
 } satisfies Handlers

@@ -6,7 +6,6 @@ import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { Row } from '@holdfast/db'
 import type { Applying } from '../applying.ts'
 import { firstReadable, mayRead, type Participant } from '../conversation.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import type { Stored } from './entries.ts'
@@ -33,8 +32,7 @@ export function withThread(
   by: Participant,
   append: (operation: Operation) => Stored,
 ): Stored {
-  const { directory } = applying
-  if (!operation.data?.threadOnly || !coreSupports(directory, 'threadOnlyReplies')) return append(operation)
+  if (!operation.data?.threadOnly) return append(operation)
   const { threadOnly, ...data }: MessageData = operation.data
   const inChannel = () => append({ ...operation, data: Object.keys(data).length === 0 ? undefined : data })
   const rootRow = findRoot(applying, operation.target, by)
@@ -87,7 +85,7 @@ function unmarkReply(
   reply: Pick<ThreadRow, 'key' | 'data'>,
 ): void {
   const data = dataOf(reply)
-  if (data.thread === undefined || !coreSupports(applying.directory, 'threadUnreadCleanup')) return
+  if (data.thread === undefined) return
   const { root, participants = [] } = data.thread
   const sql = `SELECT key FROM message
     WHERE key BETWEEN ? AND ? AND kind = 0 AND sender != ? AND json_extract(data, '$.thread.root') = ? ORDER BY key`

@@ -10,25 +10,21 @@ const anna = idOf('p', 2)
 const control = (name: string, payload: unknown) => [4, name, owner, payload]
 
 test('regression: a state that a clock stamped 14 years ahead goes back to the right time, and says so', () => {
-  using machine = new TestMachine().setUp().populate().withOlderNode()
+  using machine = new TestMachine().setUp().populate()
   machine.apply([[0, 2, 2, 'before', 'hello', 0, null]], now)
   const session = { personId: anna, tokenHash: 'h', deviceId: null, userAgent: '', remote: '' }
-  const login = { name: 'anna', personId: anna, attempts: 1, count: 1 }
   machine.apply(
     [
       [0, 2, 2, 'ahead', 'hello', 0, null],
       control('session.create', { ...session, id: idOf('s', 7), expiresAt: later + 30 * dayMs }),
-      control('login.failed', login),
     ],
     later,
   )
-  expect(machine.machine.directory.people.get(anna)?.lockedUntil).toBeGreaterThan(later)
   const right = now + dayMs
   const { at, outcomes } = machine.apply([control('time.confirm', { at: right })], later + 1000)
   expect([at, outcomes]).toEqual([right, [{ value: null }]])
   machine.restart()
   const { directory } = machine.machine
-  expect(directory.people.get(anna)).toMatchObject({ lockedUntil: 0 })
   expect(directory.sessions.get(idOf('s', 7))).toMatchObject({
     createdAt: right,
     expiresAt: right + 30 * dayMs,

@@ -39,7 +39,7 @@ test('a program is a member that has no password, and may post where members may
   expect(machine.control('person.setRole', { id: pump, role: 'owner' })).toEqual(refused('conflict'))
 })
 
-test('owners and security officers set the CA of an outgoing webhook, once every node runs 0.3.0', () => {
+test('owners and security officers set the CA of an outgoing webhook', () => {
   using machine = new TestMachine().setUp().populate()
   const pushCa = { pem: 'PEM', fingerprints: ['AB'] }
   const pager = { ...program, can: ['read'], pushTo: 'https://pager.internal', pushCa }
@@ -66,9 +66,9 @@ test('who may only post reads nothing, whatever others do with the membership', 
   expect(from(pump, group)).toBe(0xffff_ffff)
   // The owner is a manager here, who opens the past.
   expect(from(idOf('p', 10), group)).toBe(1)
-  machine.control('channel.addMembers', { id: group, members: [pump], groups: [], byRole: true })
-  machine.control('channel.removeMembers', { id: group, members: [pump], groups: [], byRole: true })
-  machine.control('channel.addMembers', { id: group, members: [pump], groups: [], byRole: true })
+  machine.control('channel.addMembers', { id: group, members: [pump], groups: [] })
+  machine.control('channel.removeMembers', { id: group, members: [pump], groups: [] })
+  machine.control('channel.addMembers', { id: group, members: [pump], groups: [] })
   expect(from(pump, group)).toBe(0xffff_ffff)
   machine.restart()
   expect(machine.machine.directory.channels.get(group)?.members.size).toBeGreaterThan(2)

@@ -17,8 +17,6 @@ import { type Applying, type Handler, type Handlers, refuse } from '../applying.
 import { isBuiltIn } from '../built-in-programs.ts'
 import type { Actor } from '../commands.ts'
 import type { PersonRecord } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
-import { isRouted } from '../program-channels.ts'
 import { endless } from '../session-life.ts'
 import { type StoredSnmpUser, snmpUserOf } from '../snmp-user.ts'
 import { deleteSetting, storeSetting } from '../store-setting.ts'
@@ -86,25 +84,24 @@ const create: Handler<{
   demandSpeaker(applying, actor)
   const { id, name, displayName, can, networks, pushTo = null } = p
   const channels = p.channels.map((channel) => groupLike(applying, channel))
-  for (const channel of channels) demandManager(applying, channel, { actor, byRole: true })
+  for (const channel of channels) demandManager(applying, channel, actor)
   const account = { id, name, displayName, role: 'member', kind: 'service' } as const
   addPerson(applying, { ...account, passwordHash: null, mustChange: false }, actor)
   // Before it is in a channel, which settles what it reads there.
   const facts = [can.join(' '), networks.join(' '), pushTo]
   applying.run('UPDATE person SET can = ?, networks = ?, pushTo = ? WHERE id = ?', ...facts, id)
   applying.changed('person', id)
-  if (coreSupports(applying.directory, isRouted({ can, pushTo }) ? 'membershipOrigins' : 'sourceGuard'))
-    storeSetting(applying, `program.channels.${id}`, p.channels)
-  if (can.includes('device') && coreSupports(applying.directory, 'alarmStates'))
+  storeSetting(applying, `program.channels.${id}`, p.channels)
+  if (can.includes('device'))
     storeSetting(applying, `alarms.source.${id}`, { rules: [], presets: [], keysSpanTopics: false })
   const expiresAt = insertToken(applying, id, p.token)
   for (const channel of channels) {
-    addMembers(applying, { id: channel.id, members: [id], groups: [], byRole: true }, actor)
+    addMembers(applying, { id: channel.id, members: [id], groups: [] }, actor)
     if (channel.kind === 'announcement' && can.includes('post'))
-      setMemberRole(applying, { id: channel.id, person: id, role: 'poster', byRole: true }, actor)
+      setMemberRole(applying, { id: channel.id, person: id, role: 'poster' }, actor)
     if (pushTo !== null) deliverFromNow(applying, channel.id, id)
   }
-  const shownUrl = pushTo && coreSupports(applying.directory, 'urlRedaction') ? redactUrl(pushTo) : pushTo
+  const shownUrl = pushTo && redactUrl(pushTo)
   applying.audit(actor, {
     action: 'token.created',
     target: id,
@@ -172,7 +169,6 @@ const setPushCa: Handler<{ program: string; pushCa: PushCa | null }> = (applying
   })
 }
 
-/** A command of its own, because `token.create` of every release ignores the CA. */
 const createWithPushCa: Handler<Parameters<typeof create>[1] & { pushTo: string; pushCa: PushCa }> = (
   applying,
   p,
@@ -197,20 +193,10 @@ const setSnmpUser: Handler<{ program: string; user: StoredSnmpUser | null }> = (
   })
 }
 
-/** A node of 0.4.0 applies an alarm rule only to a device. */
-function demandRuleFor({ directory }: Applying, program: Pick<PersonRecord, 'name' | 'can'>): void {
-  if (coreSupports(directory, 'alarmStates')) demand(rulesRefusal(program))
-  else if (!program.can?.includes('device'))
-    refuse(
-      'conflict',
-      `${program.name} is not a device, so it cannot have an alarm rule. For a webhook, add ack=10m to its URL.`,
-    )
-}
-
 const setAlarmRule: Handler<{ program: string; alarmRule: DeviceRule | null }> = (applying, p, actor) => {
   demandSpeaker(applying, actor)
   const program = programOf(applying, p.program)
-  demandRuleFor(applying, program)
+  demand(rulesRefusal(program))
   const { alarmRule: rule } = p
   storeSetting(applying, `alarms.rule.${program.id}`, rule)
   applying.audit(actor, {
@@ -219,18 +205,17 @@ const setAlarmRule: Handler<{ program: string; alarmRule: DeviceRule | null }> =
     detail: {
       name: program.name,
       ...(rule && { ...rule.ack, minPriority: rule.minPriority }),
-      ...(rule?.keepsPriority && coreSupports(applying.directory, 'alarmStates') && { keepsPriority: true }),
+      ...(rule?.keepsPriority && { keepsPriority: true }),
     },
   })
 }
 
-/** A command of its own, because `token.create` of every release ignores the rule. */
 const createWithAlarmRule: Handler<Parameters<typeof create>[1] & { alarmRule: DeviceRule }> = (
   applying,
   p,
   actor,
 ) => {
-  demandRuleFor(applying, p)
+  demand(rulesRefusal(p))
   create(applying, p, actor)
   setAlarmRule(applying, { program: p.id, alarmRule: p.alarmRule }, actor)
 }
@@ -248,7 +233,6 @@ const setHeartbeat: Handler<{ program: string; expectEveryMs: number | null }> =
   })
 }
 
-/** A command of its own, because version 0.3 would apply `token.create` and ignore the interval. */
 const createWithHeartbeat: Handler<
   Parameters<typeof create>[1] & { expectEveryMs: number; alarmRule?: DeviceRule | undefined }
 > = (applying, { alarmRule, expectEveryMs, ...p }, actor) => {
@@ -280,7 +264,7 @@ export const tokenHandlers = {
   'token.setSnmpUser': { apply: setSnmpUser, by: 'person' },
   'token.createWithAlarmRule': { apply: createWithAlarmRule, by: 'person' },
   'token.setAlarmRule': { apply: setAlarmRule, by: 'person' },
-  'token.createWithHeartbeat': { apply: createWithHeartbeat, by: 'person', feature: 'heartbeats' },
-  'token.setHeartbeat': { apply: setHeartbeat, by: 'person', feature: 'heartbeats' },
-  'token.setNetworks': { apply: setNetworks, by: 'person', feature: 'equipmentAddresses' },
+  'token.createWithHeartbeat': { apply: createWithHeartbeat, by: 'person' },
+  'token.setHeartbeat': { apply: setHeartbeat, by: 'person' },
+  'token.setNetworks': { apply: setNetworks, by: 'person' },
 } satisfies Handlers

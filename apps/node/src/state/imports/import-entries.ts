@@ -9,7 +9,6 @@ import { digest, maxPins, timeAtSql } from '../apply/messages.ts'
 import { type Applying, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { Participant } from '../conversation.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import { notImportedSql } from './imported.ts'
 
@@ -79,8 +78,7 @@ export function storeEntries(applying: Applying, entries: ImportedEntry[], actor
         pinned.add(by.channel.id)
       } else if (applying.get(storedKeySql, entry.personNo, entry.clientId) !== undefined) continue
       else if (entry.kind === 'message') storeMessage(applying, entry, by, actor)
-      else if (entry.kind === 'edit' && coreSupports(applying.directory, 'importEdits'))
-        storeEdit(applying, entry, by, actor)
+      else if (entry.kind === 'edit') storeEdit(applying, entry, by, actor)
       else storeReaction(applying, entry, by)
     } catch (error) {
       if (!(error instanceof HoldfastError)) throw error

@@ -1,12 +1,10 @@
 /** Converts operations between client frames, typed objects and log commands. No other code reads such a command by position. */
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import type { Feature } from '@holdfast/api/contract/features'
 import { priorities } from '@holdfast/api/contract/names'
 import {
   messageDataFields,
   type OperationFrame,
   type OperationName,
-  type OperationRule,
   operations,
   type QueuedTarget,
 } from '@holdfast/api/contract/operations'
@@ -34,14 +32,6 @@ export interface Operation {
   edge?: number | undefined
   /** Of a queued revision or acknowledgement: its author knew the target's revisions up to this sequence. */
   seen?: number | undefined
-}
-
-/** The feature that every core node must support before this operation is proposed. */
-export function featureFor({ name, data }: Operation): Feature | undefined {
-  // An older node would count a request for help as an ordinary acknowledgement.
-  if (data?.answer === 'help') return 'alarmLifecycle'
-  const rule: OperationRule = operations[name]
-  return rule.feature
 }
 
 const urgentKinds: ReadonlySet<string> = new Set([

@@ -8,8 +8,6 @@ import type { Row } from '@holdfast/db'
 import { isAlarmOperation, isAlarmResponse } from '../alarms/alarm-access.ts'
 import type { AlarmRows } from '../alarms/alarm-rows.ts'
 import { admit, admitChange, admitRewrite, type Participant } from '../conversation.ts'
-import type { Directory } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from './codec.ts'
 
 export const targetSql = `SELECT key, sender, clientId, kind, revision, body, files, data,
@@ -35,10 +33,8 @@ export function liveMessage(row: TargetRow | undefined, seq: number): TargetRow 
   return row
 }
 
-export const isProtectedNotice = (
-  directory: Directory,
-  { clientId, body }: Pick<TargetRow, 'clientId' | 'body'>,
-): boolean => isAccessNotice({ id: clientId, body }) && coreSupports(directory, 'accessNotices')
+export const isProtectedNotice = ({ clientId, body }: Pick<TargetRow, 'clientId' | 'body'>): boolean =>
+  isAccessNotice({ id: clientId, body })
 
 /** @throws HoldfastError unless the operation may act on the message */
 export function admitAuthor(
@@ -51,39 +47,27 @@ export function admitAuthor(
 }
 
 /** An alarm keeps the sequence of its first message. If that is deleted or has expired, its newest report decides the access. */
-export function withRemainingTarget(
-  operation: Operation,
-  alarms: AlarmRows,
-  directory: Directory,
-): Operation {
+export function withRemainingTarget(operation: Operation, alarms: AlarmRows): Operation {
   const { name, channelNo, target } = operation
-  if (target === null || !isAlarmOperation(name) || !coreSupports(directory, 'linkedCopies')) return operation
+  if (target === null || !isAlarmOperation(name)) return operation
   const alarm = alarms.message(channelNo, target)?.body ? undefined : alarms.ofMessage(channelNo, target)
   return alarm ? { ...operation, target: alarms.remainingReports(alarm, 1)[0] ?? target } : operation
 }
 
 /** @throws HoldfastError unless the operation may act on this row */
-export function admitTarget(
-  operation: Operation,
-  found: TargetRow | undefined,
-  by: Participant,
-  directory: Directory,
-): TargetRow {
+export function admitTarget(operation: Operation, found: TargetRow | undefined, by: Participant): TargetRow {
   const seq = operation.target ?? 0
-  const isClosedEscalation = found?.isClosedEscalation === 1 && coreSupports(directory, 'linkedCopies')
+  const isClosedEscalation = found?.isClosedEscalation === 1
   // An owner outside the channel must not learn which other messages exist.
   if (operation.name === 'delete' && !isClosedEscalation) admit('change', by.channel, by.person)
   const row = liveMessage(found, seq)
   admitAuthor(
     operation,
-    { sender: row.sender, isAccessNotice: isProtectedNotice(directory, row), isClosedEscalation },
+    { sender: row.sender, isAccessNotice: isProtectedNotice(row), isClosedEscalation },
     by,
   )
   // The next shift answers alarms that precede its history; `admitAlarmOperation` checks the recipients.
-  const isAnswer =
-    isAlarmResponse(operation.name) &&
-    by.channel.kind !== 'direct' &&
-    coreSupports(directory, 'alarmLifecycle')
+  const isAnswer = isAlarmResponse(operation.name) && by.channel.kind !== 'direct'
   const isOwnersDeletion = isClosedEscalation && operation.name === 'delete' && by.person.role === 'owner'
   if (!isAnswer && !isOwnersDeletion) admitRewrite(seq, by)
   return row

@@ -1,12 +1,9 @@
 /** Edits the entries that nodes wrote before 0.5.0, which have only English text. These patterns are frozen. */
 import { erasedFileName, erasedPersonName } from '../erased.ts'
 
-/** The list of names in a handover notice. */
-export const handoverNames = /(?<=^(?:You relieve|Now on duty:) ).+(?=\.$)/m
-
 /** Each matches a name or a list of names in a duty notice, an escalation or a posted alert. */
-export const namePatterns = [
-  new RegExp(handoverNames, 'gm'),
+const namePatterns = [
+  /(?<=^(?:You relieve|Now on duty:) ).+(?=\.$)/gm,
   /^.+(?= needs help\.$)/gm,
   /(?<=\balarm from ).+?(?= in (?:#\S|a direct conversation))/g,
   /(?<=\. Open #\S+ or ask ).+(?=\.$)/gm,
@@ -25,12 +22,8 @@ export function replaceItems(list: string, items: readonly string[], placeholder
   return padded.slice(2, -2)
 }
 
-export const withoutLegacyNames = (
-  body: string,
-  patterns: readonly RegExp[],
-  names: readonly string[],
-): string =>
-  patterns.reduce(
+export const withoutLegacyNames = (body: string, names: readonly string[]): string =>
+  namePatterns.reduce(
     (text, pattern) => text.replace(pattern, (list) => replaceItems(list, names, erasedPersonName)),
     body,
   )

@@ -3,7 +3,6 @@ import { certainTime } from '../agreed-time.ts'
 import type { RowReader } from '../authors.ts'
 import type { Directory } from '../directory.ts'
 import { retentionDaysOf } from '../facility-settings.ts'
-import { coreSupports } from '../feature-gates.ts'
 
 const dayMs = 86_400_000
 const orphansPerCommand = 100
@@ -11,7 +10,7 @@ const orphansPerCommand = 100
 /** The keys of the orphans that are older than the retention period of their alarm's channel, as many as 1 command deletes. */
 export function expiredOrphans(directory: Directory, rows: RowReader): number[] {
   const certain = certainTime(directory)
-  if (certain === null || !coreSupports(directory, 'linkedCopies')) return []
+  if (certain === null) return []
   return rows
     .all<{ key: number; at: number; source: string }>(
       `SELECT m.key, c.at, m.data ->> '$.escalates.channel' AS source

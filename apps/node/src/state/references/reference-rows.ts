@@ -2,13 +2,12 @@
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { Applying } from '../applying.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { channelNoOf, seqOf } from '../keys.ts'
 import { subjectsOf } from './text-parts.ts'
 
 /** @param json the entry's `data` */
 export function storeReferences(applying: Applying, key: number, json: string): void {
-  if (!/"(nodeText|escalates)":/.test(json) || !coreSupports(applying.directory, 'linkedCopies')) return
+  if (!/"(nodeText|escalates)":/.test(json)) return
   const { nodeText, escalates }: MessageData = JSON.parse(json)
   for (const subject of [
     ...(nodeText ? subjectsOf(nodeText) : []),
@@ -27,7 +26,7 @@ export const entriesNaming = (applying: Applying, personId: string): number[] =>
     .all<{ key: number }>('SELECT key FROM reference WHERE subject = ? ORDER BY key', personId)
     .map(({ key }) => key)
 
-/** The copies of a range of messages in 1 channel. Escalations from before 0.5.0 have no references, and are found by their alarm. */
+/** The copies of a range of messages in 1 channel. An escalation without references is found by its alarm. */
 export const copiesOf = (applying: Applying, from: number, to = from + 1): number[] =>
   applying
     .all<{ key: number }>(

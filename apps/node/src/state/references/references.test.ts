@@ -15,7 +15,7 @@ const note = 'Unacknowledged alarm from Panel in #ward (escalation step 1).'
 
 describe.each([
   ['with ID and values', { isLegacy: false }],
-  ['of 0.4.0', { isLegacy: true }],
+  ['with only its English text', { isLegacy: true }],
 ])('an escalation %s', (_, format) => {
   test.each(['remove', 'expire'] as const)('ends with its original, and so does the key: %s', (end) => {
     const w = ward()
@@ -200,8 +200,8 @@ test("an erasure removes a name from a node's text by ID, and from its escalatio
   expect(w.alarm(copy).closed).toBeNull()
 })
 
-test('the names that 0.4.0 has left in escalations and alerts go after the update', () => {
-  const w = ward('0.4.0')
+test('the repair removes the names that an erasure has left in escalations and alerts', () => {
+  const w = ward()
   const texts = (name: string) => [
     `Unacknowledged alarm from ${name} in #ward (escalation step 1): Fire`,
     `Alert: An alarm from ${name} in a direct conversation is overdue.`,
@@ -209,22 +209,12 @@ test('the names that 0.4.0 has left in escalations and alerts go after the updat
     `Holders of the duty role "Nurse" have no pager or chat that can sound: Olga, ${name}.`,
   ]
   const posted = texts('Berg, Ida').map((body) => w.perform(cara, { t: 'send', body }))
-  w.erase()
-  expect(posted.map(w.body)).toEqual(texts('Berg, Ida'))
+  w.sql(`UPDATE person SET displayName = 'Erased person', status = 'erased',
+    updatedAt = (SELECT at FROM applied) WHERE no = ${ben}`)
   const namesake = w.perform(cara, { t: 'send', body: texts('Berg, Ida')[0] })
-  w.sql("UPDATE node SET version = '0.5.0'")
   w.machine.control('person.scrubErased', {}, systemActor)
   expect(posted.map(w.body)).toEqual(texts('Erased person'))
   expect(w.body(namesake)).toContain('Berg, Ida')
-})
-
-test('while a core node runs 0.4.0, a deletion changes the same rows as there', () => {
-  const w = ward('0.4.0')
-  const original = w.send('text')
-  const copy = w.copy(original, { isLegacy: true })
-  w.remove(original)
-  expect([w.body(copy), w.alarm(original).alarmKey]).toEqual([`text\n\n${note}`, 'k'])
-  expect(w.remove(copy, ben).code).toBe('forbidden')
 })
 
 test('a recipient, and an owner outside the channel, may delete an escalation once it is closed', () => {
@@ -296,10 +286,10 @@ test('a shortened text is a valid, marked beginning that still refers to its ori
 })
 
 describe('the person who took an alarm through its escalation', () => {
-  function taken(version?: string, frame = {}) {
-    const w = ward(version)
+  function taken(frame = {}) {
+    const w = ward()
     const original = w.send('Give 50 mg', frame)
-    const copy = w.copy(original, { isLegacy: version !== undefined })
+    const copy = w.copy(original)
     w.answer(ben, copy)
     const sql =
       'SELECT body FROM message WHERE key >> 32 = 2 AND key > ? AND kind = 0 AND priority = 2 ORDER BY key'
@@ -325,7 +315,7 @@ describe('the person who took an alarm through its escalation', () => {
   })
 
   test('gets the correction of a roll call, whose deadline starts again', () => {
-    const w = taken(undefined, { ack: rollCall })
+    const w = taken({ ack: rollCall })
     w.edit(w.original, 'Give 5 mg')
     expect([w.alarm(w.original).step, w.told()]).toEqual([0, [`Corrected: Give 5 mg\n\n${about} corrected.`]])
   })
@@ -338,30 +328,22 @@ describe('the person who took an alarm through its escalation', () => {
   })
 
   test.each([{}, { alarmKey: undefined }])('learns of its cancellation once: %o', (frame) => {
-    const w = taken(undefined, frame)
+    const w = taken(frame)
     for (const _ of [1, 2]) w.perform(anna, { t: 'cancelAlarm', seq: w.original.seq })
     expect(w.told()).toEqual([`${about} cancelled.\n\nGive 50 mg`])
   })
 
   test('is not rung for the deletion of an alarm that ended a day ago', () => {
-    const w = taken(undefined, { alarmKey: undefined })
+    const w = taken({ alarmKey: undefined })
     w.wait(dayMs)
-    w.remove(w.original)
-    expect(w.told()).toEqual([])
-  })
-
-  test('gets nothing while a core node runs 0.4.0', () => {
-    const w = taken('0.4.0')
-    w.edit(w.original, 'Give 5 mg')
-    expect(w.alarm(w.original).step).toBe(0)
     w.remove(w.original)
     expect(w.told()).toEqual([])
   })
 })
 
 describe.each(['remove', 'expire'] as const)('a grouped alarm that loses its first message: %s', (end) => {
-  function grouped(texts: string[], version?: string) {
-    const w = ward(version)
+  function grouped(texts: string[]) {
+    const w = ward()
     const [first, second] = texts.map((text) => w.send(text))
     const loseFirst = () => {
       if (end === 'remove') return w.remove(first)
@@ -416,12 +398,6 @@ describe.each(['remove', 'expire'] as const)('a grouped alarm that loses its fir
     expect(w.text(w.first)).toBe('Gas sensor test')
     w.loseFirst()
     expect(w.alarm(w.first)).toMatchObject({ state: 'ended', alarmKey: null })
-  })
-
-  test('ends while a core node runs 0.4.0', () => {
-    const w = grouped(['Gas sensor test', 'Evacuate'], '0.4.0')
-    w.loseFirst()
-    expect(w.rows.open()).toEqual([])
   })
 })
 

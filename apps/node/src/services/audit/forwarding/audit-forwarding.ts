@@ -14,9 +14,8 @@ import type { NodeCalls } from '../../../data/calls/node-calls.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import { Job, ReportedError } from '../../../platform/jobs/job.ts'
-import { type ForwardingProgress, forwardingConfigOf } from '../../../state/audit/forwarding.ts'
+import { forwardingConfigOf } from '../../../state/audit/forwarding.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { isRestoreDrill, refuseInRestoreDrill } from '../../../state/restore-drill.ts'
 import { auditHead } from '../audit-head.ts'
 import { deliver } from './deliver.ts'
@@ -65,10 +64,7 @@ export class AuditForwarding implements Part {
       head: this.#head,
       saved: () => directory.settings.get('audit.forwarding.progress'),
       save: (version, progress) =>
-        proposer.propose('audit.saveForwardingProgress', systemActor, {
-          version,
-          progress: coreSupports(directory, 'nodeTexts') ? progress : withoutText(progress),
-        }),
+        proposer.propose('audit.saveForwardingProgress', systemActor, { version, progress }),
       send: (server, fromSeq, toSeq) =>
         deliver(server, this.#chunks(fromSeq, toSeq), { ...delivery, timeoutMs: sendTimeoutMs }),
     })
@@ -134,10 +130,4 @@ function caFingerprints(server: LogServer | null): string[] {
   } catch {
     throw new HoldfastError('bad-request', 'The CA certificate is damaged. Provide the complete PEM text.')
   }
-}
-
-function withoutText(progress: ForwardingProgress): ForwardingProgress {
-  if (progress.failure === null) return progress
-  const { text: _, ...failure } = progress.failure
-  return { ...progress, failure }
 }

@@ -267,6 +267,6 @@ test('erasing a person removes their connections, alerts and site', async () => 
       machine.db.prepare(`SELECT count(*) FROM ${table}`).pluck().get(),
     )
   expect(counts()).toEqual([1, 1, 1])
-  machine.control('person.erase', { id: ben })
+  machine.control('person.eraseAndKeepName', { id: ben })
   expect(counts()).toEqual([0, 0, 0])
 })

@@ -3,7 +3,6 @@ import type { Proposer } from '../../../log/proposer.ts'
 import { isWithoutMajority } from '../../../log/settle.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import type { DeviceRecord, Directory } from '../../../state/directory.ts'
-import { facilitySettings } from '../../../state/facility-settings.ts'
 import { hashToken } from '../../../trust/tokens.ts'
 import { activePerson } from './active-person.ts'
 import { type Attempt, type Attempts, isWrong } from './attempts.ts'
@@ -97,7 +96,6 @@ export class Throttle {
         {
           name: known,
           personId: person?.id ?? null,
-          attempts: facilitySettings(directory).lockoutAttempts,
           count: 1,
           waitMs: attempts.waitMs(name),
         },

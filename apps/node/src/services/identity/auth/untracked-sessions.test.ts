@@ -1,7 +1,6 @@
 import { openDatabase } from '@holdfast/db'
 import { expect, onTestFinished, test } from 'vitest'
 import { personId, TestLog } from '../../../log/log-fixture.ts'
-import { sessionLife } from '../../../state/session-life.ts'
 import { Retention } from '../../messaging/messages/retention.ts'
 import { SessionUse } from './session-use.ts'
 import { UntrackedSessions } from './untracked-sessions.ts'
@@ -66,15 +65,4 @@ test('an untracked session still ends after sessionDays', async () => {
   const { after } = await updatedNode()
   expect(await after(19)).toEqual(['old'])
   expect(await after(2)).toEqual([])
-})
-
-test('while a node is recorded with 0.1.0, which recorded no use, no session is idle', async () => {
-  const { log, signIn, after } = await updatedNode()
-  await log.control('node.update', { id: 'n1', version: '0.1.0' })
-  await signIn('new')
-  await after(8)
-  const life = () => sessionLife(log.directory, log.directory.sessions.get('new')!)
-  expect(life().expiresAt - life().createdAt).toBeGreaterThan(29 * dayMs)
-  await log.control('node.update', { id: 'n1', version: '0.3.0' })
-  expect(life().expiresAt - life().createdAt).toBe(7 * dayMs)
 })

@@ -17,7 +17,6 @@ import { linkRefusal } from '../../../state/apply/identities.ts'
 import type { RowReader } from '../../../state/authors.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { PersonRecord } from '../../../state/directory.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import type { RefusedChange } from '../../../state/identities/account-change.ts'
 import { credentialsSince, linkCutoff, unlinkCutoff } from '../../../state/identities/holder-credentials.ts'
 import { identityOf, loginKey } from '../../../state/identities/identity.ts'
@@ -92,7 +91,7 @@ export class IdentitiesService implements IdentitiesApi {
   #revocation(personId: string, cutoffOf: (person: PersonRecord) => number): UnlinkResult {
     const { directory } = this.#o
     const person = directory.people.get(personId)
-    if (person === undefined || !coreSupports(directory, 'linkRevocation')) return {}
+    if (person === undefined) return {}
     return { revoked: credentialsSince(this.#rows, personId, cutoffOf(person)) }
   }
 

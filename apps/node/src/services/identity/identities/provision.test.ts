@@ -92,7 +92,7 @@ test('a sync that an owner starts opens no private history, like a scheduled one
   await core.propose(
     'channel.addMembers',
     { id: idOf('p', 4), name: 'cara', remote: '' },
-    { id, members: [idOf('p', 5)], groups: [], byRole: true },
+    { id, members: [idOf('p', 5)], groups: [] },
   )
   const { no } = await core.signIn()
   const plans = await planAccounts(core, 'ldap', [{ ...kari, groups: ['cn=ops'] }], mappings)

@@ -15,11 +15,11 @@ import {
   type LdapSyncRun,
   type LdapSyncStatus,
 } from '@holdfast/api/contract/ldap-sync'
+import { nodeTextFor } from '@holdfast/api/contract/node-text-schema'
 import type { Authority } from '../../../data/authority.ts'
 import type { Standing } from '../../../data/standing.ts'
 import { ReportedError } from '../../../platform/jobs/job.ts'
 import { type Actor, callerActor, systemActor } from '../../../state/commands.ts'
-import { storableText } from '../../../state/feature-gates.ts'
 import { ldapConfigOf } from '../../../state/identities/ldap-settings.ts'
 import {
   type LdapSyncAttempt,
@@ -126,7 +126,7 @@ export class LdapSync implements LdapSyncApi {
     const plan = await this.#plan({ config: this.#config() }).catch(async (error: unknown) => {
       if (error instanceof LdapError && isCurrent()) {
         const message = error.message.slice(0, maxFailureLength)
-        await record({ outcome: 'failed', message, text: storableText(directory, message, error.text) })
+        await record({ outcome: 'failed', message, text: nodeTextFor(message, error.text) })
       }
       throw error
     })

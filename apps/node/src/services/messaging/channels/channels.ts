@@ -19,7 +19,6 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { searchText } from '@holdfast/api/contract/name-text'
 import { msg } from '@holdfast/api/contract/node-text'
 import { seesChannel, topicRefusal, unknownChannel } from '@holdfast/api/contract/permissions/channels'
-import { managesAllChannels } from '@holdfast/api/contract/permissions/facts'
 import { demand, errorOf } from '@holdfast/api/contract/permissions/refusal'
 import { mayDisconnect } from '@holdfast/api/contract/permissions/sources'
 import type Database from 'better-sqlite3'
@@ -257,7 +256,6 @@ export class ChannelsService implements Part {
       id,
       person,
       role,
-      byRole: managesAllChannels(caller),
     })
     return this.detailOrView(id, caller, omitMembers)
   }
@@ -299,7 +297,6 @@ export class ChannelsService implements Part {
       id,
       members: personIds(this.directory, members),
       groups: groupIds(this.directory, groups),
-      byRole: managesAllChannels(caller),
     }
   }
 

@@ -26,7 +26,7 @@ test('each skipped message is counted under its reason', async () => {
   using facility = new TestFacility()
   const first = plant().user('cy').user('di').post('ops', 'cy', 'kept')
   await facility.import(first)
-  await facility.propose('person.erase', { id: facility.person('cy').id })
+  await facility.propose('person.eraseAndKeepName', { id: facility.person('cy').id })
   const { messages } = await facility.import(
     first
       .post('ops', 'ann', 'long '.repeat(10_000))
@@ -139,19 +139,7 @@ describe('a repeated import', () => {
     expect(facility.lines()).toEqual(['ops ann: gate 9', 'ops bob: mine', 'ops ann: later'])
   })
 
-  test('reports an edit that an older node could not apply', async () => {
-    using facility = new TestFacility()
-    await facility.import(plant().post('ops', 'ann', 'gate 4'))
-    facility.db.exec("UPDATE node SET version = '0.3.0'")
-    facility.restart()
-    const { rows } = await facility.import(plant().post('ops', 'ann', 'gate 9'))
-    expect([rows, facility.lines()]).toEqual([
-      [expect.stringContaining('Update all core nodes')],
-      ['ops ann: gate 4'],
-    ])
-  })
-
-  test('corrects the Slack text that 0.3.0 stored, and doubles nothing', async () => {
+  test('corrects the Slack text that an earlier import stored, and doubles nothing', async () => {
     using facility = new TestFacility()
     const slack = () => new ExportBuilder().channel('ops').user('ann', ['ops'])
     await facility.import(slack())

@@ -7,7 +7,6 @@ import { findMentions } from '@holdfast/api/contract/mentions'
 import { maxPins } from '../../../state/apply/messages.ts'
 import type { ChannelRecord } from '../../../state/directory.ts'
 import { facilitySettings, retentionDaysOf } from '../../../state/facility-settings.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import {
   type ImportedEntry,
   pinCountSql,
@@ -210,9 +209,7 @@ export class EntryImport {
     if (!this.#isWritable(stored, plan)) return widerAudience
     if (Math.max(staged.createdAt ?? 0, staged.totals.newestAt) < this.#importedUntil(stored))
       return 'The stored text is kept, because an earlier import had newer messages than this export.'
-    return coreSupports(directory, 'importEdits')
-      ? null
-      : 'Update all core nodes, then import again to update it.'
+    return null
   }
 
   /** The files of a stored message cannot change, so each missing one becomes a reply. */

@@ -42,17 +42,10 @@ import {
   isDutyOperation,
   isSilenceOperation,
 } from '../../../state/duty/admit.ts'
-import { demandFeature } from '../../../state/feature-gates.ts'
 import { channelNoOf, messageKey, seqOf } from '../../../state/keys.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
 import { nodeTextData } from '../../../state/node-text-data.ts'
-import {
-  featureFor,
-  messageDataOf,
-  type Operation,
-  operationOf,
-  operationText,
-} from '../../../state/operations/codec.ts'
+import { messageDataOf, type Operation, operationOf, operationText } from '../../../state/operations/codec.ts'
 import {
   admitAuthor,
   admitTarget,
@@ -196,7 +189,7 @@ export class Conversations {
   send(by: Participant, message: OutgoingMessage, settled: Settled): void {
     const { directory, metrics, clock } = this.options
     const { channel, id, body, reply, queued, files, writtenAt, intake } = message
-    const written = nodeTextData(directory, body, message.nodeText)
+    const written = nodeTextData(body, message.nodeText)
     const data = written ? { ...messageDataOf(message), ...written } : messageDataOf(message)
     const priority = message.priority ?? (message.ack === undefined ? undefined : 'urgent')
     const operation: Operation = {
@@ -254,8 +247,6 @@ export class Conversations {
     const person = directory.peopleByNo.get(personNo)
     const acting = isOffline && person ? { ...person, role: 'member' as const } : person
     const by = admitParticipant(directory, operation, acting)
-    const feature = featureFor(operation)
-    if (feature !== undefined) demandFeature(directory, feature)
     admitEscalation(directory, operation)
     // A connected node may not have a new role yet, so it leaves an unknown one to the state machine.
     if (
@@ -269,11 +260,11 @@ export class Conversations {
     if (queued !== undefined || target === null) return
     if ((target < 1 || target > by.channel.head) && isDisconnected?.()) throw noSuchMessage(target)
     // A node may lag behind the client, and an edge node may lack old messages.
-    const admitted = withRemainingTarget(operation, this.alarms, directory)
+    const admitted = withRemainingTarget(operation, this.alarms)
     const row =
       rule.target === null ? undefined : this.target.get(messageKey(channelNo, admitted.target ?? 0))
     // The state machine knows only the account's role, so an offline session is checked here in full.
-    if (row !== undefined || (isOffline && rule.target !== null)) admitTarget(admitted, row, by, directory)
+    if (row !== undefined || (isOffline && rule.target !== null)) admitTarget(admitted, row, by)
     if (name === 'delete') admitAlarmDeletion(directory, this.alarms.ofMessage(channelNo, target), by.person)
     if (row === undefined || !isAlarmOperation(name)) return
     const alarm = this.alarms.ofMessage(channelNo, target)
@@ -418,7 +409,6 @@ export class Conversations {
     const { budgets, audience, log, directory, roster } = this.options
     const command = operationText(
       withValidThreadOnly(
-        directory,
         withMessageData(
           directory,
           roster?.complete(operation) ?? operation,

@@ -14,7 +14,7 @@ function heardBy() {
   onTestFinished(() => machine[Symbol.dispose]())
   const eva = { id: idOf('p', 6), name: 'eva', displayName: 'Eva', role: 'member', kind: 'person' }
   machine.control('person.add', { ...eva, passwordHash: 'x', mustChange: false })
-  machine.control('channel.addMembers', { id: first, members: [eva.id], groups: [], byRole: false })
+  machine.control('channel.addMembers', { id: first, members: [eva.id], groups: [] })
   const { directory } = machine.machine
   const clock = { now: () => 2000, monotonic: () => 0 }
   const proposed: { lost: unknown; again: string | null }[] = []

@@ -14,7 +14,6 @@ import type { MessageData } from '@holdfast/api/contract/message-data'
 import { priorities } from '@holdfast/api/contract/names'
 import { carriesMessageData } from '@holdfast/api/contract/operations'
 import type { Directory } from '../../../state/directory.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import type { Operation } from '../../../state/operations/codec.ts'
 import type { TargetRow } from '../../../state/operations/target.ts'
 
@@ -52,14 +51,14 @@ export function withMessageData(
   return mentions === undefined ? operation : { ...operation, data: { ...data, mentions } }
 }
 
-/** Drops `threadOnly` from a message that the whole channel must see, and while a core node lacks the feature. */
-export function withValidThreadOnly(directory: Directory, operation: Operation): Operation {
+/** Drops `threadOnly` from a message that the whole channel must see. */
+export function withValidThreadOnly(operation: Operation): Operation {
   if (operation.data?.threadOnly === undefined) return operation
   const { threadOnly: _, ...data }: MessageData = operation.data
   const isReply = operation.target !== null || operation.queued !== undefined
   const isForAll =
     isTimeCritical({ ...data, priority: priorities[operation.priority] }) || data.mentions?.channel
-  if (isReply && !isForAll && coreSupports(directory, 'threadOnlyReplies')) return operation
+  if (isReply && !isForAll) return operation
   return { ...operation, data: Object.keys(data).length === 0 ? undefined : data }
 }
 

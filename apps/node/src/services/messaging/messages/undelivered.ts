@@ -22,7 +22,6 @@ import { wasSetAsideSql } from '../../../state/apply/set-aside.ts'
 import { callerActor } from '../../../state/commands.ts'
 import { firstReadable, isMember, may, mayRead } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { messageKey } from '../../../state/keys.ts'
 import { demandDevice, lacksProof } from '../../identity/auth/device-policy.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
@@ -107,12 +106,6 @@ export class Undelivered {
   ): Promise<SettleResult> {
     const { directory, proposer } = this.#o
     const { id: program, name } = this.#program(reference)
-    // Checked before resending, because an older node cannot store the audit event.
-    if (!coreSupports(directory, 'undeliveredOperations'))
-      throw new HoldfastError(
-        'conflict',
-        'This feature needs version 0.4.0 on every core node; update them first.',
-      )
     const { settled, refused } = await settleEach(this.#rows('personId = ?', program), ids, async (row) => {
       const channel = directory.channels.get(row.channelId)
       const mayPost =

@@ -4,7 +4,6 @@ import type { Proposer } from '../../../log/proposer.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { type History, membershipsFromRoles, programsWithoutList } from '../../../state/membership-origins.ts'
 
 const checkMs = 5000
@@ -23,12 +22,7 @@ export function membershipReviewPart({ directory, db, proposer }: Options): Part
   }
   let isDone = false
   const run = async () => {
-    if (
-      isDone ||
-      directory.settings.has('membership-review') ||
-      !coreSupports(directory, 'membershipOrigins')
-    )
-      return
+    if (isDone || directory.settings.has('membership-review')) return
     if (programsWithoutList(directory).length > 0 || membershipsFromRoles(history).length > 0)
       await proposer.propose('channel.reviewMemberships', systemActor, {})
     isDone = true

@@ -151,7 +151,7 @@ test('a suspended or removed webhook is an alert, until it is repaired or revoke
     await pass(pollMs)
     return alerts().join()
   }
-  const membership = (n: number) => ({ id: idOf('c', n), members: [id], groups: [], byRole: true })
+  const membership = (n: number) => ({ id: idOf('c', n), members: [id], groups: [] })
   expect(await after('person.suspend', { id })).toMatch(/^webhook-stopped:pager: .*suspended/)
   expect(await after('person.resume', { id })).toBe('')
   expect(await after('channel.removeMembers', membership(1))).toContain('in no channel')

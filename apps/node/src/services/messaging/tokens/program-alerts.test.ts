@@ -88,7 +88,7 @@ test('a post that a full disk refuses names its program', async () => {
   expect(await alertsAfter(0)).toEqual(['alert webhook-refused:ups'])
 })
 
-test('built-in programs that an older version suspended alert, are resumed after the update, and stay active', async () => {
+test('built-in programs that an older version suspended are resumed after the update, and stay active', async () => {
   using machine = new TestMachine().setUp().populate()
   const [channel, alertSender, alarmSender] = [idOf('c', 3), idOf('p', 8), idOf('p', 9)]
   const rule = {
@@ -106,10 +106,6 @@ test('built-in programs that an older version suspended alert, are resumed after
   })
   const steps = [{ afterMs: 0, people: [idOf('p', 2)], channels: [] }]
   machine.control('alarmPolicy.set', { channel, steps, newSender: { id: alarmSender, name: 'alarms' } })
-  const runAs = (version: string) => {
-    machine.db.prepare('UPDATE node SET version = ?').run(version)
-    machine.restart()
-  }
   const openAlerts = async () => {
     const { clock, alerts, runner } = startJobs({})
     const { directory } = machine.machine
@@ -120,26 +116,22 @@ test('built-in programs that an older version suspended alert, are resumed after
     await clock.advance(programCheckMs)
     return alerts.list().map(({ code }) => code)
   }
-  runAs('0.3.0')
-  for (const id of [alertSender, alarmSender]) machine.control('person.suspend', { id })
-  expect(await openAlerts()).toEqual(['built-in-program:alerts', 'built-in-program:alarms'])
-  runAs('0.4.0')
+  machine.db.exec(`UPDATE person SET status = 'suspended' WHERE id IN ('${alertSender}', '${alarmSender}')`)
+  machine.restart()
   expect(await openAlerts()).toEqual([])
   const outcomes = [
-    ...['person.suspend', 'person.erase', 'person.eraseAndKeepName'].flatMap((name) =>
+    ...['person.suspend', 'person.eraseAndKeepName'].flatMap((name) =>
       [alertSender, alarmSender].map((id) => machine.control(name, { id })),
     ),
     machine.control('channel.removeMembers', {
       id: channel,
       members: [alertSender],
       groups: [],
-      byRole: true,
     }),
     machine.control('channel.setMemberRole', {
       id: channel,
       person: alertSender,
       role: 'member',
-      byRole: true,
     }),
   ]
   for (const outcome of outcomes) expect(JSON.stringify(outcome)).toContain('built-in program')

@@ -9,7 +9,6 @@ import { builtInPrograms } from '../../../state/built-in-programs.ts'
 import { systemActor } from '../../../state/commands.ts'
 import { may } from '../../../state/conversation.ts'
 import type { Directory } from '../../../state/directory.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { lastIssuedTokens } from '../../../state/newest-token.ts'
 import { reviewFindings, unassignedChannels } from './assignment-alerts.ts'
 
@@ -32,8 +31,7 @@ export function programAlertsPart({ directory, proposer, alerts, clock, leads }:
   const check = () => raised.replace(leads() ? findings(directory, clock.now()) : [])
   const resume = async () => {
     const isSuspended = builtInPrograms(directory).some(({ status }) => status === 'suspended')
-    if (isSuspended && coreSupports(directory, 'builtInPrograms'))
-      await proposer.propose('person.resumeBuiltIn', systemActor, {})
+    if (isSuspended) await proposer.propose('person.resumeBuiltIn', systemActor, {})
   }
   const job = new Job({ name: 'program-alerts', everyMs: programCheckMs, run: check })
   return {

@@ -20,7 +20,6 @@ import { newId } from '../../../platform/random.ts'
 import { isBuiltIn } from '../../../state/built-in-programs.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { Directory, PersonRecord } from '../../../state/directory.ts'
-import { demandFeature } from '../../../state/feature-gates.ts'
 import { assignedChannels, isUnassigned } from '../../../state/program-channels.ts'
 import { endless } from '../../../state/session-life.ts'
 import { snmpUserOf } from '../../../state/snmp-user.ts'
@@ -75,7 +74,6 @@ export class TokensService implements Part, TokensApi {
         'bad-request',
         "Specify the device's addresses. Nodes identify a device by its address.",
       )
-    if (alarmRule?.keepsPriority) demandFeature(this.#directory, 'alarmStates')
     const pushCa = value.pushCa === undefined ? null : parsePushCa(value.pushCa, pushTo ?? null)
     await refuseLookAlike(name, await lookAlikesIn(this.#directory.people, name))
     const channels = new Set(value.channels.map((reference) => this.#channelId(reference)))
@@ -132,7 +130,6 @@ export class TokensService implements Part, TokensApi {
 
   async setAlarmRule({ program, alarmRule }: TokenSetAlarmRule, caller: Caller): Promise<ProgramView> {
     const { id } = this.#program(program)
-    if (alarmRule?.keepsPriority) demandFeature(this.#directory, 'alarmStates')
     await this.#proposer.propose('token.setAlarmRule', callerActor(caller), { program: id, alarmRule })
     return this.#program(id)
   }

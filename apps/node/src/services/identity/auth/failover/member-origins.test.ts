@@ -48,10 +48,9 @@ test('the addresses, the domain and the shared address are origins of the cluste
   expect([...own, ...foreign].filter((host) => origins.has(`https://${host}`))).toEqual(own)
 })
 
-test('a page skips an older member, and reaches an IPv6 member without DNS', () => {
+test('a page reaches an IPv6 member without DNS', () => {
   const nodes: [string, string][] = [
     ['10.0.0.1', '0.4.0'],
-    ['10.0.0.2', '0.3.0'],
     ['fd00::3', '0.4.0'],
     ['10.0.0.4', '0.4.0'],
   ]

@@ -2,7 +2,6 @@ import { hostOf } from '@holdfast/api/contract/domain'
 import type { FailoverNode } from '@holdfast/api/contract/failover'
 import { httpsUrl } from '../../../../platform/addresses.ts'
 import type { Directory, NodeRecord } from '../../../../state/directory.ts'
-import { supports } from '../../../../state/feature-gates.ts'
 import { ownSiteName, siteNamesOf } from '../../../../state/site-names.ts'
 import { hostsOf } from '../../../../trust/certificates.ts'
 
@@ -39,12 +38,12 @@ export class MemberOrigins {
   /** The members to which a page can fail over. A page at a site name gets site names, because its browser may not trust the facility's CA. */
   targets(exceptId?: string, isSiteName = false): FailoverNode[] {
     const { nodes } = this.#o.directory
-    return [...nodes.values()].flatMap(({ id, name, address, httpsPort, version, addedAt }) => {
+    return [...nodes.values()].flatMap(({ id, name, address, httpsPort, addedAt }) => {
       if (id === exceptId || address === null || httpsPort === null) return []
       const siteName = isSiteName ? ownSiteName(this.#o.directory, { id, name }) : undefined
       const url = originOf(siteName ?? address, httpsPort)
       const isValid = url && /^https:\/\/([a-z\d.-]+|\[[a-f\d:]+\])(:\d+)?$/.test(url)
-      return isValid && supports(version, 'browserFailover') ? [{ name, url, addedAt }] : []
+      return isValid ? [{ name, url, addedAt }] : []
     })
   }
 

@@ -3,8 +3,6 @@
  * with a domain. Those are needed only with the hash, and so are deleted with it.
  */
 import type Database from 'better-sqlite3'
-import type { Directory } from '../../../../state/directory.ts'
-import { coreSupports } from '../../../../state/feature-gates.ts'
 import { loginKey } from '../../../../state/identities/identity.ts'
 
 export interface CachedSignIn {
@@ -13,8 +11,8 @@ export interface CachedSignIn {
   signedInAt: number
 }
 
-export const encodeCachedHash = (directory: Directory, hash: string, qualifiedNames: string[]): string =>
-  coreSupports(directory, 'cachedQualifiedNames') ? [hash, ...qualifiedNames].join('\n') : hash
+export const encodeCachedHash = (hash: string, qualifiedNames: string[]): string =>
+  [hash, ...qualifiedNames].join('\n')
 
 export function cachedSignIn(db: Database.Database, personId: string): CachedSignIn | undefined {
   const row = db

@@ -93,7 +93,7 @@ export class LdapMethod {
     const hash =
       config.offlineHours === 0 ? null : isReusable ? cached.hash : await passwords.hash(password, queue.who)
     const { qualifiedNames = [] } = answer
-    const cachedHash = hash && encodeCachedHash(directory, hash, qualifiedNames)
+    const cachedHash = hash && encodeCachedHash(hash, qualifiedNames)
     const mappings = usableMappings(config.mappings, answer, this.#heldGroups())
     const account = await provision(this.#o, 'ldap', answer.user, { mappings, remote, cachedHash })
     return { person: account, method: 'ldap', loginNames: [loginKey(answer.user.name), ...qualifiedNames] }

@@ -72,8 +72,5 @@ const wrongFactor = {
 }
 const factorNeeded = (isPasskey: boolean) =>
   isPasskey
-    ? new HoldfastError(
-        'passkey-needed',
-        'Your passkey is also required. Version 0.1 clients do not support passkeys and must be updated.',
-      )
+    ? new HoldfastError('passkey-needed', 'Your passkey is also required.')
     : new HoldfastError('code-needed', codeNeeded)

@@ -446,7 +446,7 @@ export class ForwardedWrites {
     } catch {
       return answer(refusal)
     }
-    if (from.can) valid.data = { ...valid.data, ...nodeTextData(directory, body, operation.data?.nodeText) }
+    if (from.can) valid.data = { ...valid.data, ...nodeTextData(body, operation.data?.nodeText) }
     const content = undeliveredContent(this.#retarget(valid, named, writer?.about))
     answer(await setAside({ ...content, from: from.id, channel, at, reason }).then(() => refusal, putOff))
   }
