@@ -10,7 +10,7 @@ import type { NodeValues } from './node-values.ts'
 
 /** Row of node_setting. */
 const key = 'holds'
-/** A row of its own, because earlier versions accept only strings under `key`. */
+/** Row with the reasons as IDs with values. The row `key` has their English. */
 const textsKey = 'hold-texts'
 /** Another copy of this node goes on in its place; the code of the alert too. */
 export const copyHold = 'copy'

@@ -82,7 +82,7 @@ export function logInstallation({ problem, auditReplaced }: Installation, logger
 
 const nothing: Installation = { installed: false, snapshot: null, auditReplaced: null, problem: null }
 
-/** Null when there is none, or one that a crash of an older version left unreadable. */
+/** Null when there is none, or it is unreadable. */
 async function readReady(path: string): Promise<ReadySnapshot | null> {
   try {
     return readySchema.safeParse(JSON.parse(await readFile(path, 'utf8'))).data ?? null

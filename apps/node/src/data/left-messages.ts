@@ -104,7 +104,7 @@ const rolledBack = 'The facility continued without it.'
 function compare(old: Database.Database, fresh: Database.Database, keep: Keep): Left {
   const channelOf = fresh.prepare('SELECT id, no, head, floor, retentionDays FROM channel WHERE id = ?')
   const newestAt = fresh.prepare('SELECT at FROM applied').pluck().get() as number
-  // All columns: a database of 0.1 has none for files.
+  // No column is named, because the replaced database may not have been migrated.
   const rowsSql = `SELECT message.*, person.id AS "from", person.name AS senderName
      FROM message JOIN person ON person.no = message.sender`
   const later = old.prepare(`${rowsSql} WHERE key > ? AND key < ? AND message.at >= ? ORDER BY key`)

@@ -22,7 +22,7 @@ const schema = z.object({
   complete: z.boolean(),
   /** Private keys by the device's name. */
   keys: z.record(z.string(), privateJwk),
-  /** Absent in a folder of 0.4.0 or earlier. */
+  /** Written with `complete`. The simulation cannot run without them. */
   secrets: z.record(z.string(), z.string()).optional(),
 })
 type DemoFile = z.infer<typeof schema>

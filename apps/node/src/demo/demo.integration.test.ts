@@ -1,5 +1,3 @@
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -7,8 +5,7 @@ import { createApi } from '@holdfast/api/client/api'
 import { login } from '@holdfast/api/client/login'
 import { connectNode, createNodeFetch, fetchUntrustedCa } from '@holdfast/api/client/node'
 import { idSchema } from '@holdfast/api/contract/names'
-import { afterAll, describe, expect, it, vi } from 'vitest'
-import { releaseOf, useRelease } from '../../test/compat/built-releases.ts'
+import { afterAll, expect, it, vi } from 'vitest'
 import { parseRecoveryKey } from '../services/operations/backup/recovery-key.ts'
 import { backupCopyPath } from './backup.ts'
 import { runDemo } from './demo.ts'
@@ -181,23 +178,11 @@ it('shows a healthy site with its history, images, live talk and an alarm to try
   expect(again.troubles).toEqual([])
 })
 
-describe('a demo folder of 0.4.0', { tags: 'full' }, () => {
-  const release = useRelease(releaseOf('0.4.0'))
-
-  it('becomes a healthy site with an alarm to try', async () => {
-    const dataDir = join(folder, 'released')
-    const old = spawn(release().program, ['demo', '--json', '--port', '0', '--data', dataDir], {
-      stdio: ['ignore', 'pipe', 'inherit'],
-    })
-    old.stdout.once('data', () => old.kill('SIGTERM'))
-    await once(old, 'exit')
-    expect((await DemoKeys.load(dataDir))?.complete).toBe(true)
-
-    await using demo = await visit(dataDir, true)
-    await expectHealthy(demo, dataDir)
-    await tryAlarm(demo, 'reaction')
-    expect(demo.troubles).toEqual([])
-  })
+it('refuses to continue a demo whose folder lacks the credentials of its equipment, and keeps it', async () => {
+  const dataDir = mkdtempSync(join(folder, 'old-'))
+  writeFileSync(join(dataDir, 'demo.json'), JSON.stringify({ complete: true, keys: {} }))
+  await expect(visit(dataDir, true)).rejects.toThrow('Start it without --keep')
+  expect((await DemoKeys.load(dataDir))?.complete).toBe(true)
 })
 
 it('does not touch a folder that holds something else', async () => {

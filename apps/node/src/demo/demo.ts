@@ -14,7 +14,7 @@ import { DemoBackup, readBackupKey } from './backup.ts'
 import { DemoKeys } from './demo-keys.ts'
 import { guide, pagerOwners, people } from './facility.ts'
 import { electricians } from './history/duty-history.ts'
-import { deviceNames, fillDataFolder, forgetDowntime, upgradeDataFolder } from './history/fill.ts'
+import { deviceNames, fillDataFolder, forgetDowntime } from './history/fill.ts'
 import { Crowd } from './live/crowd.ts'
 import { Guide } from './live/guide.ts'
 import { SimulatedEquipment } from './live/simulated-equipment.ts'
@@ -56,13 +56,7 @@ export interface RunningDemo {
 export async function runDemo(options: DemoOptions): Promise<RunningDemo> {
   const dataDir = resolve(options.dataDir)
   const keys = await prepareFolder(dataDir, options.keep)
-  const serve = () => serveNode({ dataDir, port: options.port, host, logLevel: 'warn' })
-  if (keys.secrets === undefined) {
-    // The node records its version when it serves, which enables the features that the upgrade uses.
-    await (await serve()).stop('the demo is being upgraded')
-    await upgradeDataFolder(dataDir, keys, options.onTrouble)
-  }
-  const node = await serve()
+  const node = await serveNode({ dataDir, port: options.port, host, logLevel: 'warn' })
   const running = new AsyncDisposableStack()
   const stop = async (reason: string): Promise<void> => {
     await running.disposeAsync()
@@ -87,6 +81,11 @@ export async function runDemo(options: DemoOptions): Promise<RunningDemo> {
 async function prepareFolder(dataDir: string, keep: boolean): Promise<DemoKeys> {
   const old = await DemoKeys.load(dataDir)
   if (old?.complete && keep) {
+    if (old.secrets === undefined)
+      throw new HoldfastError(
+        'conflict',
+        `The demo in ${dataDir} is too old to continue. Start it without --keep, or open its data with 'holdfast serve --host ${host} --data ${dataDir}'.`,
+      )
     await forgetDowntime(dataDir)
     return old
   }

@@ -6,6 +6,7 @@ import { openDatabase } from '@holdfast/db'
 import { purgeWal, textTables } from '../log/wal-purge.ts'
 import { answerCalls } from '../platform/thread-calls.ts'
 import { parseOperation } from '../state/operations/codec.ts'
+import { fillReplicaFileUses } from '../upgrade/replica-file-uses.ts'
 import type { EdgeThreadCalls, FollowData } from './edge-thread-calls.ts'
 import type { StateFrame, WireRecord } from './link/protocol.ts'
 import { columnsOf } from './link/replicated-tables.ts'
@@ -28,6 +29,7 @@ const { databaseFile, outboxFile, edgeId } = workerData as FollowData
 const stateDb = openDatabase(databaseFile, { role: 'writer', synchronous: 'NORMAL' })
 const outboxDb = openDatabase(outboxFile, { role: 'writer', synchronous: 'FULL' })
 const state = new Replica(stateDb)
+fillReplicaFileUses(stateDb)
 deriveFileUses(stateDb)
 const outbox = new Outbox(outboxDb)
 const purges = [purgeWal(stateDb, textTables), purgeWal(outboxDb, { waiting: 'command' })]

@@ -39,7 +39,7 @@ export type NodeReadiness =
   ) & {
     /** Nodes of its cluster that vote, and how many of them answer; null or missing: it is alone. */
     cluster?: { voters: number; healthy: number } | null
-    /** Whether it has taken part in its cluster since it started; missing: an older version, which does not say. */
+    /** Whether it has taken part in its cluster since it started; missing: it did not say. */
     joined?: boolean
   }
 

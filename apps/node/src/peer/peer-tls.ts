@@ -3,7 +3,7 @@
  * common name is the id of a node. A node is who has the key that its row pins: who issued the certificate, and when it
  * ends, proves nothing, because every node that ever was a member could issue one.
  *
- * A member that was just updated from 0.1.0 has no key in its row. Until it has one, a certificate of the interconnect authority counts.
+ * Until a member has pinned a key in its row, a certificate of the interconnect authority counts.
  */
 import { Agent, type AgentOptions } from 'node:https'
 import type { Duplex } from 'node:stream'

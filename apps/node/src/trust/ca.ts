@@ -141,20 +141,12 @@ export async function limitAuthority(
   return signItself(key, name, { ...request, untilMs: endOf(request) })
 }
 
-/**
- * The CA certificate in a form that Mbed TLS loads. A CA created by version 0.2 has critical name constraints, so it is
- * signed again with the same key, name and constraints. Null if that is necessary and the key is missing.
- */
-export async function embeddedAuthority(authority: {
-  certificate: string
-  key: string | null
-}): Promise<string | null> {
+/** The CA certificate signed again in today's form, with the same key, name, constraints and end. */
+export async function reissueAuthority({ certificate, key }: KeyedCertificate): Promise<string> {
   const x509 = await loadX509()
-  const parsed = new x509.X509Certificate(authority.certificate)
-  if (!parsed.getExtension(nameConstraintsId)?.critical) return authority.certificate
-  if (authority.key === null) return null
-  const limits = { permitted: permittedNames(authority.certificate), untilMs: parsed.notAfter.getTime() }
-  return (await signItself(authority.key, parsed.subjectName.toJSON(), limits)).certificate
+  const parsed = new x509.X509Certificate(certificate)
+  const limits = { permitted: permittedNames(certificate), untilMs: parsed.notAfter.getTime() }
+  return (await signItself(key, parsed.subjectName.toJSON(), limits)).certificate
 }
 
 /** Both ends belong to a life (RFC 5280, section 4.1.2.5), hence the second less. */

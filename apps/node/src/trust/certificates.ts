@@ -84,10 +84,7 @@ export function hostnamesOf(certificatePem: string): string[] {
   return subjectAltName.split(', ').flatMap((name) => (name.startsWith('DNS:') ? [name.slice(4)] : []))
 }
 
-/**
- * Versions before 0.3 put `holdfast:node:NAME` into node certificates. Go 1.26 rejects a URI without a host under a CA
- * with name constraints.
- */
+/** Whether the certificate names a URI. Go 1.26 rejects one without a host, such as `holdfast:node:NAME`, under a CA with name constraints. */
 export const hasUriName = (certificatePem: string): boolean =>
   /(^|, )URI:/.test(new X509Certificate(certificatePem).subjectAltName ?? '')
 

@@ -1,11 +1,11 @@
 /** Explains why a restore would lack attached files. Each problem is one sentence for the operator. */
 import { existsSync } from 'node:fs'
-import { contentSize } from '../../services/files/store/age-format.ts'
 import { filesFolder, filesOf } from '../../services/operations/backup/backup-files.ts'
 import type { About } from '../../services/operations/backup/format.ts'
 import type { BackupHead } from '../../services/operations/backup/read-backup.ts'
 import type { LostFiles } from '../../services/operations/backup/restore-files.ts'
 import { excludesFiles } from '../../services/operations/backup/test-result.ts'
+import { contentSize } from '../../trust/age-format.ts'
 import { count } from '../output.ts'
 
 type Made = Pick<About, 'files' | 'filesOmitted'>

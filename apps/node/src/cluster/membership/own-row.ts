@@ -52,7 +52,7 @@ export class OwnRow {
     await this.#pinKey(row)
   }
 
-  /** The first member pins its key itself, and so does one that was updated from 0.1.0. */
+  /** The first member pins its key itself, and so does one whose row has none. */
   async #pinKey({ id, name, peerKey }: NodeRecord): Promise<void> {
     const { core } = this.#o
     const { interconnect } = core.folder

@@ -67,7 +67,7 @@ const manager: DemoRole = {
 }
 
 /** Each alarm rings only its duty role at first, so the visitor hears no alarm but their own. */
-export const ringFirstSteps = (at: number): Step[] => [
+const ringFirstSteps = (at: number): Step[] => [
   { at, apply: (history) => createRole(history, manager) },
   {
     at,

@@ -15,7 +15,7 @@ import { forgetUptime } from '../../services/operations/alerts/downtime.ts'
 import { NodeSettingsFile } from '../../services/operations/settings/node-settings.ts'
 import type { PublicJwk } from '../../trust/dpop.ts'
 import type { DemoKeys } from '../demo-keys.ts'
-import { equipmentChannel, trialChannel } from '../equipment.ts'
+import { trialChannel } from '../equipment.ts'
 import {
   channels,
   demoPassword,
@@ -27,17 +27,9 @@ import {
 } from '../facility.ts'
 import { between, type Random, seededRandom } from '../wording.ts'
 import { alarmHistorySteps } from './alarm-history.ts'
-import { dutySteps, ringFirstSteps } from './duty-history.ts'
+import { dutySteps } from './duty-history.ts'
 import { History, HistoryClock } from './history.ts'
-import {
-  deviceSteps,
-  directName,
-  foundingSteps,
-  loginSteps,
-  makeChannel,
-  placeIn,
-  staffSteps,
-} from './people-history.ts'
+import { deviceSteps, directName, foundingSteps, loginSteps, placeIn, staffSteps } from './people-history.ts'
 import { sceneSteps, scenesMs } from './scenes.ts'
 import { connectionSteps, type Secrets } from './site-history.ts'
 import { dayMs, historyDays, type Place, talkSteps } from './talk-history.ts'
@@ -77,38 +69,6 @@ export async function fillDataFolder(dataDir: string, keys: DemoKeys, now: numbe
     await new NodeSettingsFile(new NodeValues(folder.nodeDb, clock)).change({ discovery })
     await withFiles(core, (files) => writeHistory(core, clock, { keys, files, secrets, now, startAt }))
   })
-  await keys.markComplete(secrets)
-}
-
-/** Adds the equipment, the pagers, the trial alarm and the latest conversations to the folder of an earlier release's demo. */
-export async function upgradeDataFolder(
-  dataDir: string,
-  keys: DemoKeys,
-  onTrouble: (error: Error) => void,
-): Promise<void> {
-  // The node has stored the machine's uptime, and would take that of a history clock for decades of sleep.
-  const clock = systemClock
-  const now = clock.now()
-  const secrets: Secrets = {}
-  const folder = await openDataFolder({ dataDir, facility: facilityName, nodeName, publicNames: [], clock })
-  await workOffline(folder, { logger: createLogger({ level: 'error' }) }, (core) =>
-    withFiles(core, (files) => {
-      const existing = new Set([...core.directory.channels.values()].map(({ name }) => name))
-      const steps = [
-        ...channels
-          .filter(({ name }) => [equipmentChannel, trialChannel].includes(name) && !existing.has(name))
-          .map((channel) => ({
-            at: now,
-            apply: (history: History) => makeChannel(history, channel, new Map()),
-          })),
-        ...connectionSteps(now, secrets),
-        ...ringFirstSteps(now),
-        ...sceneSteps(now, files).map((step) => ({ ...step, at: now })),
-      ]
-      // A visitor may have removed a person or channel that a step needs.
-      return new History(core, new HistoryClock(now)).apply(steps, onTrouble)
-    }),
-  )
   await keys.markComplete(secrets)
 }
 

@@ -53,17 +53,11 @@ export class History {
     this.clock = clock
   }
 
-  /** @param onError receives the failure of a step, which otherwise ends the history */
-  async apply(steps: readonly Step[], onError?: (error: Error) => void): Promise<void> {
+  async apply(steps: readonly Step[]): Promise<void> {
     for (const step of [...steps].sort((a, b) => a.at - b.at)) {
       if (!Number.isSafeInteger(step.at)) throw new Error(`The demo step time ${step.at} is not an integer.`)
       this.clock.at = step.at
-      try {
-        await step.apply(this)
-      } catch (error) {
-        if (onError === undefined) throw error
-        onError(error as Error)
-      }
+      await step.apply(this)
     }
   }
 

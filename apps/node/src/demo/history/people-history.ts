@@ -77,7 +77,7 @@ export function placeIn(places: Map<string, Place>, name: string): Place {
   return place
 }
 
-export async function makeChannel(
+async function makeChannel(
   history: History,
   channel: (typeof channels)[number],
   places: Map<string, Place>,

@@ -1,4 +1,4 @@
-/** Steps that connect the equipment, the pagers, the guide and the alerts. They also complete a folder of an earlier release. */
+/** Steps that connect the equipment, the pagers, the guide and the alerts. */
 import { alertRuleDefaults } from '@holdfast/api/contract/alerts'
 import { newId, randomToken } from '../../platform/random.ts'
 import {
@@ -34,8 +34,6 @@ export function connectionSteps(at: number, secrets: Secrets): Step[] {
 
 /** The rule does not ring, because the alerts describe the visitor's computer. */
 async function deliverAlerts(history: History): Promise<void> {
-  // A visitor of an earlier release may have set up the delivery.
-  if (history.core.directory.settings.version('alerts.config') > 0) return
   const now = history.clock.now()
   const target = { kind: 'channel', channel: history.channel('maintenance').id } as const
   await history.control('alert.saveRule', ownerName, {
@@ -63,18 +61,13 @@ function program(
 
 async function connect(history: History, source: Equipment, secrets: Secrets): Promise<void> {
   const fields = program(history, source, secrets)
-  // The demo of 0.4.0 has the tide gauge, but did not keep its token.
-  const known = history.core.directory.peopleByName.get(source.name)
-  if (known)
-    await history.control('token.rotate', ownerName, { program: known.id, token: fields.token, overlapMs: 0 })
-  else
-    await history.control('token.createWithHeartbeat', ownerName, {
-      ...fields,
-      can: ['post'],
-      expectEveryMs: heartbeatMs,
-    })
+  await history.control('token.createWithHeartbeat', ownerName, {
+    ...fields,
+    can: ['post'],
+    expectEveryMs: heartbeatMs,
+  })
   const { rules, presets = [] } = source
-  await history.control('source.setRules', ownerName, { program: known?.id ?? fields.id, rules, presets })
+  await history.control('source.setRules', ownerName, { program: fields.id, rules, presets })
 }
 
 async function addPager(history: History, name: string, secrets: Secrets): Promise<void> {

@@ -8,7 +8,7 @@ import { savedCards } from './saved-network.ts'
  *
  * - An omitted optional field keeps its saved value, so a program that does not know bonds leaves them intact. Such a program
  *   takes a backup card out of its bond by enabling it.
- * - Default values are left out, because 0.3.0 ignores a `cards.json` with unknown fields after a rollback.
+ * - Default values are left out, so that a rollback to a version without these fields can still read `cards.json`.
  * - Unlisted backup cards are added.
  */
 export function completeSettings(paths: AppliancePaths, change: readonly CardSettings[]): CardSettings[] {

@@ -1,6 +1,6 @@
 /**
  * The network settings on the data partition. `cards.json` holds them per card. Without it, `10-fixed.network` gives one static
- * address to every card: the format of 0.1.0 and 0.2.0, and of set-up files that name no card. Without either, all cards use DHCP.
+ * address to every card: the format of set-up files that name no card. Without either, all cards use DHCP.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, rmSync } from 'node:fs'

@@ -244,7 +244,7 @@ const recovered: Handler<{
   node: string
   index: number
   knownLoss: number
-  /** Name of the branch, by which clients prove the recovery to the lost nodes. */
+  /** Name of the branch, by which clients prove the recovery to the lost nodes. Without one, no branch begins. */
   branch?: string
 }> = (applying, p, actor) => {
   const lost = [...applying.directory.nodes.values()].filter((node) => node.id !== p.node)

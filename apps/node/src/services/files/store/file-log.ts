@@ -23,7 +23,7 @@ import { crc32 } from 'node:zlib'
 import { syncFolder } from '../../../platform/files.ts'
 import { freeBytes } from '../../../platform/free-bytes.ts'
 import { Turns } from '../../../platform/turns.ts'
-import { headBytes } from './age-format.ts'
+import { headBytes } from '../../../trust/age-format.ts'
 import { datasync, flushBytes, readExactly, writeAll } from './segment-file.ts'
 
 const logNames = ['first', 'second']

@@ -13,7 +13,7 @@ import { join } from 'node:path'
 import { Decrypter, generateX25519Identity, identityToRecipient } from 'age-encryption'
 import fc from 'fast-check'
 import { afterAll, expect, test } from 'vitest'
-import { identityOf, positionOf, segmentBytes, sizeOnDisk } from './age-format.ts'
+import { identityOf, positionOf, segmentBytes, sizeOnDisk } from '../../../trust/age-format.ts'
 import { headEnding, SegmentFile } from './segment-file.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-files-'))

@@ -38,7 +38,7 @@ import {
   sizeOnDisk,
   tagBytes,
   unseal,
-} from './age-format.ts'
+} from '../../../trust/age-format.ts'
 import { replaceWithHead } from './linked-file.ts'
 
 /** Dirty bytes that the system may gather before they are flushed: everybody who stores a message waits until the disk has them. */

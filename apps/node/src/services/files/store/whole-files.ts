@@ -3,7 +3,7 @@ import { closeSync, openSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { freeBytes } from '../../../platform/free-bytes.ts'
-import { sealWhole } from './age-format.ts'
+import { sealWhole } from '../../../trust/age-format.ts'
 import type { FileLog } from './file-log.ts'
 import { writeAll } from './segment-file.ts'
 

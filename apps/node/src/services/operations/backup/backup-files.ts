@@ -12,10 +12,10 @@ import type { BackupContent } from '@holdfast/api/contract/backups'
 import * as z from 'zod'
 import { diskSpace } from '../../../platform/disk.ts'
 import { syncFolder } from '../../../platform/files.ts'
-import { headBytes, sizeOnDisk } from '../../files/store/age-format.ts'
+import { headBytes, sizeOnDisk } from '../../../trust/age-format.ts'
 import { BackupError } from './errors.ts'
 import { backupBounds, backupSuffix, filesTrailer, trailerBytes } from './format.ts'
-import { type BackupHead, parseJson } from './read-backup.ts'
+import { type BackupHead, parseJson, readHead } from './read-backup.ts'
 
 const filesSuffix = '.files'
 /** Where the files of a backup lie that has not left its node. */
@@ -166,6 +166,15 @@ export function contentOf(path: string, { about, filesIndex }: BackupHead): Back
 /** The files that came with a backup, by id; null: there are none with it. @throws BackupError `unsound` */
 export async function filesOf(path: string, head: BackupHead): Promise<Map<string, Place> | null> {
   return head.filesIndex === null ? await filesBeside(path) : await filesBehind(path, head, head.filesIndex)
+}
+
+/** The header and size of each file in the folder beside a backup; none if the backup carries its files. */
+export async function* linkedFiles(path: string): AsyncGenerator<{ head: Buffer; bytes: number }> {
+  if ((await readHead(path)).filesIndex !== null) return
+  for (const place of (await filesBeside(path))?.values() ?? []) {
+    const stored = await storedHead(place.path)
+    if (stored !== null) yield stored
+  }
 }
 
 async function filesBeside(path: string): Promise<Map<string, Place> | null> {

@@ -43,13 +43,14 @@ import type { Directory } from '../../../state/directory.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
 import { settingUpdatedAt } from '../../../state/settings/settings.ts'
 import { issuerOf, trustPaths } from '../../../trust/files.ts'
+import { type FileKey, RekeyedFiles } from '../../../upgrade/rekeyed-files.ts'
 import { BackupDisk } from './backup-disk.ts'
+import { linkedFiles } from './backup-files.ts'
 import { listBackups, sweepTemporary } from './backup-folder.ts'
 import { BackupTests, type BackupTestsOptions } from './backup-tests.ts'
 import { type CreatedBackup, createBackup, KeysReplacedError } from './create-backup.ts'
 import { type KeptBackup, KeptBackups } from './kept-backups.ts'
 import { updateProtectionAlerts } from './protection-alerts.ts'
-import { type FileKey, RekeyedFiles } from './rekeyed-files.ts'
 import { defaultDueAt, defaultSchedule, dueAt } from './schedule.ts'
 import { StickCopies } from './stick-copies.ts'
 import { backupFolderOf } from './targets/node-folder.ts'
@@ -94,6 +95,7 @@ export class Backups implements BackupsApi {
   private readonly kept: KeptBackups
   private readonly rekeyed = new RekeyedFiles(
     () => this.o.db.prepare('SELECT secret, recipient, at FROM file_key').all() as FileKey[],
+    linkedFiles,
   )
   private readonly disk: BackupDisk
   private readonly sticks: StickCopies

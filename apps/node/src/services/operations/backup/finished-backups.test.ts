@@ -8,19 +8,19 @@ import { fileProblems, outerFileProblems } from '../../../cli/backup/file-proble
 import { createLogger } from '../../../platform/logger.ts'
 import { proveBackup } from '../../../roles/restore/prove.ts'
 import { restoreBackup } from '../../../roles/restore/restore.ts'
-import { headBytes, identityOf, rewrap } from '../../files/store/age-format.ts'
+import { headBytes, identityOf, rewrap } from '../../../trust/age-format.ts'
+import { RekeyedFiles } from '../../../upgrade/rekeyed-files.ts'
 import { FileLog } from '../../files/store/file-log.ts'
 import { FileStore } from '../../files/store/file-store.ts'
 import { replaceWithHead } from '../../files/store/linked-file.ts'
 import { headEnding, SegmentFile } from '../../files/store/segment-file.ts'
 import { incomingEnding } from '../../files/store/store-protocol.ts'
-import { filesFolder } from './backup-files.ts'
+import { filesFolder, linkedFiles } from './backup-files.ts'
 import { hashesIn, TestFacility } from './backup-fixture.ts'
 import { discard, listBackups } from './backup-folder.ts'
 import { KeysReplacedError } from './create-backup.ts'
 import { readHead } from './read-backup.ts'
 import { newRecoveryKey } from './recovery-key.ts'
-import { RekeyedFiles } from './rekeyed-files.ts'
 
 const [fileKey, recoveryKey] = [await newRecoveryKey(), await newRecoveryKey()]
 const newRecipients = [fileKey.recipient, recoveryKey.recipient]
@@ -118,10 +118,13 @@ test('regression: a trial restore names each file that is lost, and the cause', 
   // Version 0.2.0 wrote new headers in place.
   writeFileSync(kept(both), rewrapped(facility, kept(both)))
   writeFileSync(kept(one), rewrapped(facility, kept(one), [fileKey.recipient, facility.key.recipient]))
-  const listed = new RekeyedFiles(() => [
-    { ...facility.fileKey, at: 0 },
-    { ...fileKey, at: head.about.createdAt + 1 },
-  ])
+  const listed = new RekeyedFiles(
+    () => [
+      { ...facility.fileKey, at: 0 },
+      { ...fileKey, at: head.about.createdAt + 1 },
+    ],
+    linkedFiles,
+  )
   const { files } = await listed.correct(await listBackups(facility.backups))
   expect(files).toMatchObject([{ files: { count: 5, bytes: 5000, missing: 1 } }])
 

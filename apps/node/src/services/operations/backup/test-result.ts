@@ -9,7 +9,7 @@ import type { LostFiles } from './restore-files.ts'
 
 type Fault = BackupTestFault['fault']
 
-/** Whether the schedule excluded the files. Version 0.2 did not record a full disk, so its backups count as deliberate. */
+/** Whether the schedule excluded the files. A backup that records no reason for their absence counts as deliberate. */
 export const excludesFiles = ({ files, filesOmitted }: Pick<About, 'files' | 'filesOmitted'>): boolean =>
   files == null && filesOmitted === undefined
 

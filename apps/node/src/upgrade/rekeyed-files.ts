@@ -4,10 +4,8 @@
  */
 import { join } from 'node:path'
 import type { BackupContent, BackupFile, BackupList } from '@holdfast/api/contract/backups'
-import { supports } from '../../../state/feature-gates.ts'
-import { contentKey, contentSize, identityOf, isWrappedFor } from '../../files/store/age-format.ts'
-import { filesOf, storedHead } from './backup-files.ts'
-import { readHead } from './read-backup.ts'
+import { compareVersions, isVersion } from '../platform/versions.ts'
+import { contentKey, contentSize, identityOf, isWrappedFor } from '../trust/age-format.ts'
 
 export interface FileKey {
   secret: string
@@ -16,13 +14,20 @@ export interface FileKey {
   at: number
 }
 
+/** The header and the size on disk of each file that is stored beside a backup. */
+export type LinkedFiles = (backupPath: string) => AsyncIterable<{ head: Buffer; bytes: number }>
+
+const mayBeRekeyed = (version: string): boolean => isVersion(version) && compareVersions(version, '0.3.0') < 0
+
 export class RekeyedFiles {
   readonly #keys: () => FileKey[]
+  readonly #linkedFiles: LinkedFiles
   /** By the backup's SHA-256. Reading every header is slow, and the backups no longer change. */
   #known = new Map<string, Promise<BackupContent | null>>()
 
-  constructor(keys: () => FileKey[]) {
+  constructor(keys: () => FileKey[], linkedFiles: LinkedFiles) {
     this.#keys = keys
+    this.#linkedFiles = linkedFiles
   }
 
   /** The list, with files that their backup cannot open counted as missing. */
@@ -31,7 +36,7 @@ export class RekeyedFiles {
     const known: typeof before = new Map()
     for (const backup of list.files) {
       const { files, version, sha256 } = backup
-      if (files !== null && !supports(version, 'immutableBackupFiles'))
+      if (files !== null && mayBeRekeyed(version))
         known.set(sha256, before.get(sha256) ?? this.#count(list.folder, backup, files).catch(() => null))
     }
     this.#known = known
@@ -46,14 +51,9 @@ export class RekeyedFiles {
   async #count(folder: string, backup: BackupFile, content: BackupContent): Promise<BackupContent | null> {
     const later = this.#keys().filter(({ at }) => at > backup.createdAt)
     if (later.length === 0) return null
-    const path = join(folder, backup.file)
-    const backupHead = await readHead(path)
-    if (backupHead.filesIndex !== null) return null
     const identities = later.map(({ secret }) => identityOf(secret))
     let { count, bytes, missing } = content
-    for (const place of (await filesOf(path, backupHead))?.values() ?? []) {
-      const head = (await storedHead(place.path))?.head
-      if (head === undefined) continue
+    for await (const { head, bytes: storedBytes } of this.#linkedFiles(join(folder, backup.file))) {
       if (later.some(({ recipient }) => isWrappedFor(head, [recipient, backup.recipient]))) continue
       try {
         contentKey(head, identities)
@@ -63,7 +63,7 @@ export class RekeyedFiles {
       }
       count -= 1
       missing += 1
-      bytes -= contentSize(place.bytes)
+      bytes -= contentSize(storedBytes)
     }
     return missing === content.missing ? null : { count, bytes, missing }
   }
