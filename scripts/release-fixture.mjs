@@ -5,8 +5,7 @@ usePinnedNode()
 await import('../apps/node/test/compat/generate/add-release.ts')
 
 const [version] = process.argv.slice(2)
-// 0.1.0 served no SDK.
-if (!process.exitCode && version !== '0.1.0') {
+if (!process.exitCode) {
   const { recordSdk } = await import('./lib/released-sdks.ts')
   console.log(`Commit ${recordSdk(`${import.meta.dirname}/..`, version)} too.`)
 }

@@ -21,6 +21,7 @@ test.each([
   ['0.2.0.tgz', '9c5aee624ed9d239e819bae7e47196cac9f726d25aa75022e22faf0c5614b857'],
   ['0.3.0.tgz', 'c94b399e8be5e9703e550b1b8cb22ecc055835a4663482a982fae55cea9a5935'],
   ['0.4.0.tgz', '1343e5b6d50beab837ba1ebd02bc5e113b17014ccf8b401e061b72805b770a74'],
+  ['0.5.0.tgz', '013b8c9e9dc050c481dde16967d699b0bdd4e5275d2f0107da6765ee7cd65e66'],
 ])('holdfast-client-%s has the released bytes', (name, sha256) => {
   expect(
     createHash('sha256')

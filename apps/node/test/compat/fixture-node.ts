@@ -116,6 +116,17 @@ export class FixtureNode implements AsyncDisposable {
     return body
   }
 
+  /** Posts JSON without a session. @throws Error unless the status is 200 */
+  async post(path: string, value: object): Promise<void> {
+    const headers = { 'content-type': 'application/json' }
+    const { status, body } = await this.#request(path, {
+      method: 'POST',
+      headers,
+      body: JSON.stringify(value),
+    })
+    if (status !== 200) throw new Error(`A webhook answered ${status}: ${body}`)
+  }
+
   async connect(token: string): Promise<RawClient> {
     const options = { rejectUnauthorized: false, localAddress: this.#nextAddress() }
     const client = new RawClient(new WebSocket(`wss://127.0.0.1:${this.port}/client/v1`, options))

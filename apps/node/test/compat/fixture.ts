@@ -64,6 +64,8 @@ export interface Manifest {
   heartbeatToken?: string
   /** An alert mail that waits for this recipient. */
   deferredMail?: { to: string; messageId: string }
+  /** Since 0.5.0: the token of the source that has rules. */
+  sourceToken?: string
 }
 
 /** Of fixtures/VERSION-cluster.tar.gz, in which each member's data folder has the member's name. */

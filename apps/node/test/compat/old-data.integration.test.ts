@@ -1,10 +1,11 @@
 /** Data that each release wrote opens whole in this version. See README.md. */
 import { createHash } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import semver from 'semver'
 import { afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { eventually } from '../harness.ts'
+import { checkAlarmActions, checkSourceRules } from './checks/alarm-actions.ts'
 import { checkAlarmStates, checkReopenings, checkRollCall } from './checks/alarm-lifecycle.ts'
 import {
   checkAlarms,
@@ -16,7 +17,7 @@ import {
   checkServers,
   checkUndelivered,
 } from './checks/core.ts'
-import { checkDutyRoles, checkRepeatedEscalation, checkSilences } from './checks/duty.ts'
+import { checkDutyCycle, checkDutyRoles, checkRepeatedEscalation, checkSilences } from './checks/duty.ts'
 import { checkEdgeNode } from './checks/edge.ts'
 import { checkBeatsAndSpool, checkHeartbeatAlarm } from './checks/equipment.ts'
 import { checkNotifications } from './checks/notifications.ts'
@@ -144,6 +145,18 @@ describe.each(releases)('release $version', ({ version, commit }) => {
       test('a notification rule rings, and a deferred mail is sent', () => checkNotifications(facility))
       test('languages remain, and the site certificate is served', () =>
         checkLanguageAndCertificate(facility))
+    }
+
+    if (semver.gte(version, '0.5.0')) {
+      test('shelved, handed-back and escalated alarms and a roll call continue', () =>
+        checkAlarmActions(facility))
+      test("a source's rules recognise its open faults", () => checkSourceRules(facility))
+      test('a duty cycle keeps its cover and its recorded holders', () => checkDutyCycle(facility))
+      if (source === 'data folder')
+        test('the test of the backup is remembered', async () => {
+          const status = await facility.query('backups.status')
+          expect(status).toMatchObject({ proven: { file: basename(manifest.backup.file) } })
+        })
     }
 
     test("the owner's recovery code works", async () => {

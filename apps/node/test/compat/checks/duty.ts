@@ -59,3 +59,19 @@ export async function checkSilences(facility: OpenedFixture): Promise<void> {
     )
   await expect.poll(ringing).toEqual(['Silenced', 'Taken during the silence', 'fan'])
 }
+
+/** Since 0.5.0. */
+export async function checkDutyCycle(facility: OpenedFixture): Promise<void> {
+  const role = 'Lookout'
+  const from = new Date(facility.manifest.stoppedAt - 86_400_000).toISOString().slice(0, 10)
+  const calendar = () => facility.query<DutyCalendar>('duty.calendar', { role, from, past: true })
+  const { overrides, days } = await calendar()
+  expect(overrides).toMatchObject([{ people: [{ name: 'cleo' }], replaces: { name: 'anna' } }])
+  const holders = days
+    .flatMap(({ periods }) => periods)
+    .flatMap(({ people }) => people.map(({ name }) => name))
+  // anna held the role until the cover began.
+  expect(holders.slice(0, 2)).toEqual(['anna', 'cleo'])
+  await facility.mutate('duty.removeOverride', { role, id: overrides[0]?.id })
+  expect((await calendar()).role).toMatchObject({ source: 'plan', people: ['anna'] })
+}

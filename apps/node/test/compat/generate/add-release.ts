@@ -4,7 +4,7 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import semver from 'semver'
 import { repoRoot } from '../../source-files.ts'
-import { archiveOf, hasClusterFixture } from '../fixture.ts'
+import { archiveOf } from '../fixture.ts'
 import { isolated } from '../isolation.ts'
 import { buildRelease, releases, releasesFile } from '../release-build.ts'
 
@@ -19,9 +19,7 @@ async function addRelease(version?: string, revision?: string): Promise<void> {
   if (actual !== version) throw new Error(`commit ${revision} has version ${actual}, not ${version}`)
   const missing = [
     { archive: archiveOf(version), recorder: 'record-fixture.ts' },
-    ...(hasClusterFixture(version)
-      ? [{ archive: archiveOf(`${version}-cluster`), recorder: 'record-cluster.ts' }]
-      : []),
+    { archive: archiveOf(`${version}-cluster`), recorder: 'record-cluster.ts' },
   ].filter(({ archive }) => !existsSync(archive))
   if (missing.length === 0) throw new Error(`the fixtures of ${version} exist; delete one to record it again`)
 

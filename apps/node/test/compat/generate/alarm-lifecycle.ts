@@ -1,4 +1,4 @@
-/** Since 0.4.0: an alarm in each state of the life cycle, a roll call with a request for help, and alarms that ring again. */
+/** An alarm in each state of the life cycle, a roll call with a request for help, and alarms that ring again. */
 import { eventually } from '../../harness.ts'
 import { perform } from '../operations.ts'
 import { alarmsOf, fromAny, soon, weekMs } from './alarms.ts'

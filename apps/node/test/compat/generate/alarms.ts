@@ -1,4 +1,4 @@
-/** Since 0.3.0: alarms in every state, escalation policies and pagers. Each alarm's text names its state. */
+/** Alarms in every state, escalation policies and pagers. Each alarm's text names its state. */
 import { join } from 'node:path'
 import type { AddedPager } from '@holdfast/api/contract/pagers'
 import { openDatabase } from '@holdfast/db'
@@ -37,7 +37,7 @@ export async function addAlarms(recording: Recording): Promise<void> {
   const direct = await recording.mutate('channels.direct', { person: 'ben' }, 'anna')
   await anna.say(direct.id, 'Open in a direct conversation', { ack: fromAny })
 
-  // In 0.3.0, the 21st open alarm of a sender joins the 20th, although their keys differ.
+  // A flood of alarms from 1 sender.
   const flood = await recording.addChannel('flood', ['ben'])
   for (let sensor = 1; sensor <= 21; sensor += 1)
     await owner.say(flood, `Sensor ${sensor}`, { ack: fromAny, alarmKey: `sensor-${sensor}` })

@@ -1,4 +1,4 @@
-/** Since 0.3.0: formatted messages, reactions, preferences, profiles, and the ways to join and leave a channel. */
+/** Formatted messages, reactions, preferences, profiles, and the ways to join and leave a channel. */
 import { perform } from '../operations.ts'
 import { changeSettings } from './facility.ts'
 import { ownerName, type Recording } from './recording.ts'
@@ -41,7 +41,7 @@ export async function addChat(recording: Recording): Promise<void> {
   for (const client of [anna, ben]) await client.close()
 }
 
-/** Since 0.4.0: a member's own channel, thread-only replies, of which anna has 1 unread, and languages. */
+/** A member's own channel, thread-only replies, of which anna has 1 unread, and languages. */
 export async function addThreadsAndLanguages(recording: Recording): Promise<void> {
   await changeSettings(recording, { memberChannels: true })
   const own = { name: 'mess', kind: 'group', topic: 'By a member', members: ['ben', ownerName] }

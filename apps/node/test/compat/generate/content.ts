@@ -41,7 +41,7 @@ export async function recordQueries(recording: Recording): Promise<RecordedQuery
   await record('devices.list')
   for (const { id } of (await record<Rows>('people.list')).rows) await record('people.get', { id })
   for (const { id } of (await record<Rows>('channels.listAll')).rows) await record('channels.get', { id })
-  const { people, channel: port } = unusualNames(recording)
+  const { people, channel: port } = unusualNames
   for (const reader of [ownerName, 'anna', ...people.slice(0, 1)])
     for (const { id: channel } of (await record<Rows>('channels.list', undefined, reader)).rows) {
       // Open channels are listed for non-members too.
@@ -53,15 +53,12 @@ export async function recordQueries(recording: Recording): Promise<RecordedQuery
     await sleep(100)
   for (const text of searches) await record('messages.search', { text }, 'anna')
   await record('messages.search', { text: port })
-  if (recording.isAtLeast('0.2.0')) {
-    await record('files.list', { channel: await channelId(recording, 'harbour') })
-    await record('tokens.list')
-  }
-  if (recording.isAtLeast('0.3.0')) {
-    await recordChatAndAlarms(record)
-    await recordAdministration(record)
-  }
-  if (recording.isAtLeast('0.4.0')) await recordDuty(recording, record)
+  await record('files.list', { channel: await channelId(recording, 'harbour') })
+  await record('tokens.list')
+  await recordChatAndAlarms(record)
+  await recordAdministration(record)
+  await recordDuty(recording, record)
+  await recordFaults(record)
   const { events } = await recording.mutate<{ events: number }>('audit.verify')
   await record('audit.export', { fromSeq: 1, limit: events })
   return queries
@@ -97,6 +94,15 @@ async function recordDuty(recording: Recording, record: RecordQuery): Promise<vo
   await record('certificate.status')
 }
 
+async function recordFaults(record: RecordQuery): Promise<void> {
+  await record('equipment.rules', { source: 'switchgear' })
+  await record('duty.plan', { role: 'Lookout' })
+  for (const channel of ['turbines', 'power']) {
+    const { alarms } = await record<{ alarms: AlarmView[] }>('alarms.list', { channel, state: 'all' })
+    for (const { seq } of alarms) await record('alarms.timeline', { channel, seq })
+  }
+}
+
 async function recordAdministration(record: RecordQuery): Promise<void> {
   for (const procedure of [
     'identities.list',
@@ -113,7 +119,6 @@ async function recordAdministration(record: RecordQuery): Promise<void> {
     await record('devices.connections', { id })
 }
 
-/** Since 0.3.0. */
 export async function recordLocalQueries(recording: Recording): Promise<RecordedQuery[]> {
   const [{ id }] = await recording.query<[{ id: string }]>('imports.list')
   const queries: RecordedQuery[] = []
@@ -156,7 +161,7 @@ const channelId = async (recording: Recording, channel: string) =>
   (await channelsOf(recording, ownerName)).find(({ name }) => name === channel)?.id
 
 export async function recordCommands(recording: Recording): Promise<Manifest['commands']> {
-  const { people, channel, group } = unusualNames(recording)
+  const { people, channel, group } = unusualNames
   const commands: Manifest['commands'] = []
   for (const args of [
     // First, because it sends a delivery receipt that later results show.

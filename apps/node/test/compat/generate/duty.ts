@@ -1,9 +1,13 @@
-/** Since 0.4.0: duty roles with a rotation, an override and a taken shift, repeated escalation to a role, and silences. */
+/** Duty roles with a rotation, an override and a taken shift, repeated escalation to a role, and silences. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { DutyCalendar } from '@holdfast/api/contract/duty'
 import { eventually } from '../../harness.ts'
 import { perform } from '../operations.ts'
 import { alarmsOf, fromAny, soon, weekMs } from './alarms.ts'
 import { ownerName, type Recording } from './recording.ts'
 
+/** Long enough for the node to record a holder. */
+const heldMs = 3000
 const allDay = { days: ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'], from: '06:00', to: '06:00' }
 
 /** Creates a role that these people hold at all times. @returns its id */
@@ -56,4 +60,21 @@ export async function addSilences(recording: Recording): Promise<void> {
   await pump.say(channel, 'Silenced', { ack: fromAny, alarmKey: 'pressure' })
   const { seq } = await pump.say(channel, 'Taken during the silence', { ack: fromAny, alarmKey: 'flow' })
   await perform(anna, { t: 'acknowledge', channel, seq })
+}
+
+/** A plan that is a cycle of days with an intended gap, a cover, and the recorded holders. */
+export async function addDutyCycle(recording: Recording): Promise<void> {
+  const channel = await recording.addChannel('lookouts', ['anna', 'ben', 'cleo'])
+  const { id: role } = await recording.mutate('duty.create', { name: 'Lookout', channel, timeZone: 'UTC' })
+  const holders = async () =>
+    (await recording.query<DutyCalendar>('duty.calendar', { role, past: true })).days
+      .flatMap(({ periods }) => periods)
+      .map(({ people }) => people[0]?.name)
+  const cells = [...Array<string>(6).fill('anna'), 'ben', '']
+  const plan = { startsOn: recording.date(-2), rows: [{ name: 'Day', from: '06:00', to: '06:00', cells }] }
+  await recording.mutate('duty.update', { role, plan, allowsGaps: true })
+  await sleep(heldMs)
+  const cover = { people: ['cleo'], replaces: 'anna', until: recording.date(3) }
+  await recording.mutate('duty.addOverride', { role, ...cover })
+  await eventually('the recorded holder', async () => (await holders()).find(Boolean) === 'anna')
 }

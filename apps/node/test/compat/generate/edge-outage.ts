@@ -29,19 +29,19 @@ export async function recordEdgeOutage(recording: Recording): Promise<EdgeManife
   const courier = (verb: string, file: string, { dataDir, port }: FixtureNode) =>
     runJson(context, 'courier', verb, file, '--data', dataDir, '--port', String(port))
 
-  const operations = recording.isAtLeast('0.3.0') ? new SiteOperations(recording, edge) : undefined
-  await operations?.prepare()
-  await operations?.leaveUndelivered(link)
+  const operations = new SiteOperations(recording, edge)
+  await operations.prepare()
+  await operations.leaveUndelivered(link)
   await send(texts.replicated)
   link.cut()
   await send(texts.inResponse)
   await courier('export', paths.courierResponse, edge)
   await courier('import', paths.courierResponse, core)
   await send(texts.inRequest)
-  await operations?.queueForCourier()
+  await operations.queueForCourier()
   await courier('export', paths.courierRequest, edge)
   await send(texts.onlyInOutbox)
-  const site = await operations?.queueRemainder()
+  const site = await operations.queueRemainder()
   await edge.stop()
-  return { coreUrl: `https://127.0.0.1:${link.port}`, profile, channel, texts, ...(site && { site }) }
+  return { coreUrl: `https://127.0.0.1:${link.port}`, profile, channel, texts, site }
 }

@@ -1,4 +1,4 @@
-/** Since 0.4.0: heartbeats, and alarms from equipment that are stored or still in the spool. */
+/** Heartbeats, and alarms from equipment that are stored or still in the spool. */
 import type { NewToken } from '@holdfast/api/contract/tokens'
 import { createTransport } from 'nodemailer'
 import { eventually } from '../../harness.ts'

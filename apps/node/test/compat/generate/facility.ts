@@ -17,15 +17,11 @@ const scripts = {
 }
 const password = (index: number) => `fixture-test-password-${index}`
 
-/** 0.1.0 stored names as typed. Later releases normalise new names to NFC, which turns U+FA19 into U+795E. */
-export function unusualNames(recording: Recording) {
-  const isNormalised = recording.isAtLeast('0.2.0')
-  const korean = (name: string) => name.normalize(isNormalised ? 'NFC' : 'NFD')
-  return {
-    people: [korean('민준'), '\u795e田', ...(isNormalised ? [] : ['\ufa19田'])],
-    channel: korean('항구'),
-    group: korean('선원'),
-  }
+/** Names that have several Unicode forms. */
+export const unusualNames = {
+  people: ['민준', '\u795e田'],
+  channel: '항구',
+  group: '선원',
 }
 
 export async function initialise(recording: Recording): Promise<Pick<Manifest, 'recoveryCode'>> {
@@ -52,7 +48,7 @@ export async function addPeople(recording: Recording): Promise<void> {
   const people = [
     ...staffRoles.map((role) => ({ name: `${role}-1`, role })),
     ...Object.entries({ ...members, ...scripts }).map(([name, displayName]) => ({ name, displayName })),
-    ...unusualNames(recording).people.map((name) => ({ name })),
+    ...unusualNames.people.map((name) => ({ name })),
     ...['suspended-1', 'erased-1'].map((name) => ({ name })),
     { name: 'pump-3', kind: 'service' },
   ]
@@ -61,7 +57,6 @@ export async function addPeople(recording: Recording): Promise<void> {
     const { id } = await recording.mutate('people.add', { ...person, ...account })
     recording.accounts.push({ id, ...account })
   }
-  if (!recording.isAtLeast('0.2.0')) return
   const secret = newCodeSecret()
   const code = totpCode(secret, recording.context.clock.now())
   await recording.mutate('factors.addCode', { name: 'phone', secret, code }, 'security-1')
@@ -85,7 +80,7 @@ export async function addDevices(recording: Recording): Promise<void> {
 }
 
 export async function addConversations(recording: Recording): Promise<void> {
-  const unusual = unusualNames(recording)
+  const unusual = unusualNames
   const idsOf = (...names: string[]) => names.map((name) => recording.account(name).id)
   const create = async (procedure: string, input: object) => (await recording.mutate(procedure, input)).id
   const crew = await create('groups.create', {
@@ -140,8 +135,7 @@ export async function addConversations(recording: Recording): Promise<void> {
   await anna.next('marks', ({ person, read }) => person === idsOf('ben')[0] && read >= 3)
   for (const client of clients.values()) await client.close()
   await recording.mutate('channels.archive', { id: archived })
-  if (recording.isAtLeast('0.2.0'))
-    await recording.mutate('messages.pin', { channel: harbour, seq: first.seq, pinned: true })
+  await recording.mutate('messages.pin', { channel: harbour, seq: first.seq, pinned: true })
 }
 
 /** Suspends one account and erases another. */

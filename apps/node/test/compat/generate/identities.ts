@@ -1,4 +1,4 @@
-/** Since 0.3.0: accounts from a real directory, a real OpenID provider and a Mattermost export. */
+/** Accounts from a real directory, a real OpenID provider and a Mattermost export. */
 import type { OidcRedirect } from '@holdfast/api/contract/oidc'
 import { startOidcProvider } from '../../identity/oidc-provider.ts'
 import { startSlapd } from '../../identity/slapd.ts'

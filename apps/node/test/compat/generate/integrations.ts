@@ -1,4 +1,4 @@
-/** Since 0.3.0: the settings and secrets of programs, alerts, audit forwarding, the backup target and the node. */
+/** The settings and secrets of programs, alerts, audit forwarding, the backup target and the node. */
 import { spawn } from 'node:child_process'
 import { generateKeyPairSync } from 'node:crypto'
 import { once } from 'node:events'

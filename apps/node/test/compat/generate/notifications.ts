@@ -1,4 +1,4 @@
-/** Since 0.4.0: a notification rule that rings, and an alert mail that the relay has deferred. */
+/** A notification rule that rings, and an alert mail that the relay has deferred. */
 import { eventually } from '../../harness.ts'
 import type { Manifest } from '../fixture.ts'
 import { changeAlerts, startMailRelay } from '../mail-relay.ts'

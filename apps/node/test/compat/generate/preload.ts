@@ -5,16 +5,11 @@ import os from 'node:os'
 // A node stores the use of sessions every 10 minutes, and a simulated day lasts only seconds.
 const flushIntervalMs = 10 * 60_000
 const shortenedMs = 200
-// Before 0.4.0 it uses an interval. Later releases use a timeout, from which they subtract the duration of the previous run.
+// It uses a timeout, from which it subtracts the duration of the previous run.
 const shorten = (ms = 0) => (ms > flushIntervalMs - 10_000 && ms <= flushIntervalMs ? shortenedMs : ms)
-for (const name of ['setInterval', 'setTimeout'] as const)
-  Reflect.set(
-    globalThis,
-    name,
-    new Proxy(globalThis[name], {
-      apply: (start, _, [work, ms, ...args]) => start(work, shorten(ms), ...args),
-    }),
-  )
+globalThis.setTimeout = new Proxy(setTimeout, {
+  apply: (start, _, [work, ms, ...args]) => start(work, shorten(ms), ...args),
+})
 
 // A device's platform would otherwise name the kernel of the recording machine.
 os.release = () => '6.12.0'

@@ -13,11 +13,12 @@ import { eventually } from '../../harness.ts'
 import type { ClusterManifest, ClusterMember } from '../fixture.ts'
 import { FixtureNode, runJson } from '../fixture-node.ts'
 import { appliedIndex } from '../replica.ts'
+import { addAlarmActions, addSourceRules } from './alarm-actions.ts'
 import { addAlarmLifecycle } from './alarm-lifecycle.ts'
 import { addAlarms, addEscalations, addPagers } from './alarms.ts'
 import { addChat, addMemberships, addThreadsAndLanguages } from './chat.ts'
 import { recordQueries } from './content.ts'
-import { addDutyRoles, addSilences } from './duty.ts'
+import { addDutyCycle, addDutyRoles, addSilences } from './duty.ts'
 import { addHeartbeats } from './equipment.ts'
 import {
   addConversations,
@@ -95,7 +96,7 @@ async function useFirstHalf(recording: Recording): Promise<void> {
   await addConversations(recording)
   await addFiles(recording)
   await useEdgeNode(recording)
-  if (recording.isAtLeast('0.3.0')) await addImport(recording)
+  await addImport(recording)
 }
 
 async function useSecondHalf(recording: Recording): Promise<Pick<ClusterManifest, 'accounts'>> {
@@ -103,10 +104,19 @@ async function useSecondHalf(recording: Recording): Promise<Pick<ClusterManifest
   const lockedOut = await lockOut(recording)
   await addToken(recording)
   const steps = [
-    ...(recording.isAtLeast('0.3.0') ? [addPagers, addChat, addMemberships, addAlarms, addEscalations] : []),
-    ...(recording.isAtLeast('0.4.0')
-      ? [addThreadsAndLanguages, addAlarmLifecycle, addDutyRoles, addSilences, addHeartbeats]
-      : []),
+    addPagers,
+    addChat,
+    addMemberships,
+    addAlarms,
+    addEscalations,
+    addThreadsAndLanguages,
+    addAlarmLifecycle,
+    addDutyRoles,
+    addSilences,
+    addHeartbeats,
+    addAlarmActions,
+    addDutyCycle,
+    addSourceRules,
   ]
   for (const step of steps) await step(recording)
   return { accounts: recording.accounts.filter((account) => !lockedOut.includes(account)) }

@@ -2,10 +2,13 @@
  * `record-fixture.ts VERSION COMMIT PROGRAM` runs a release through 12 days of use and packs what it stored.
  * add-release.ts starts it in an isolated network namespace.
  */
-import { readdirSync, renameSync } from 'node:fs'
+import { readdirSync, readFileSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { BackupStatus } from '@holdfast/api/contract/backups'
+import { eventually } from '../../harness.ts'
 import type { Manifest } from '../fixture.ts'
+import { addAlarmActions, addSourceRules } from './alarm-actions.ts'
 import { addAlarmLifecycle } from './alarm-lifecycle.ts'
 import { addAlarms, addEscalations, addPagers, expireAlarm } from './alarms.ts'
 import { addChat, addMemberships, addThreadsAndLanguages } from './chat.ts'
@@ -16,7 +19,7 @@ import {
   recordLocalQueries,
   recordQueries,
 } from './content.ts'
-import { addDutyRoles, addSilences } from './duty.ts'
+import { addDutyCycle, addDutyRoles, addSilences } from './duty.ts'
 import { recordEdgeOutage } from './edge-outage.ts'
 import { addHeartbeats, addSpooledAlarms } from './equipment.ts'
 import {
@@ -25,6 +28,7 @@ import {
   addFiles,
   addPeople,
   addToken,
+  changeSettings,
   initialise,
   lockOut,
 } from './facility.ts'
@@ -49,15 +53,15 @@ async function useDaily(recording: Recording): Promise<void> {
     await recording.stopCore()
     clock.advance(dayMs)
     await recording.startCore()
-    // Since 0.2.0, downtime ages sessions only once the clock is confirmed.
-    if (recording.isAtLeast('0.2.0')) await recording.mutate('time.confirm', { at: clock.now() })
+    // Downtime ages sessions only once the clock is confirmed.
+    await recording.mutate('time.confirm', { at: clock.now() })
     for (const { profile, channel } of agedProfiles)
       await recording.run(profile, 'send', channel, `Status of day ${day}`)
     await sleep(flushWaitMs)
   }
 }
 
-async function useFeaturesOf040(recording: Recording): Promise<Partial<Manifest>> {
+async function useDutyAndEquipment(recording: Recording): Promise<Partial<Manifest>> {
   await addThreadsAndLanguages(recording)
   await addAlarmLifecycle(recording)
   const photo = recording.scratchFile('gauge.txt', '118 C\n')
@@ -67,10 +71,24 @@ async function useFeaturesOf040(recording: Recording): Promise<Partial<Manifest>
   await addSpooledAlarms(recording)
   await addRingingRule(recording)
   await addSiteCertificate(recording, 'chat.example.org')
-  return { heartbeatToken: await addHeartbeats(recording), deferredMail: await addDeferredMail(recording) }
+  const heartbeatToken = await addHeartbeats(recording)
+  const deferredMail = await addDeferredMail(recording)
+  await addAlarmActions(recording)
+  await addDutyCycle(recording)
+  await changeSettings(recording, { directRetention: true })
+  return { heartbeatToken, deferredMail, sourceToken: await addSourceRules(recording) }
 }
 
-/** The features since 0.3.0. They are used on the last day, because the identity providers run on the machine's clock. */
+async function testBackup(recording: Recording, file: string): Promise<void> {
+  const key = readFileSync(recording.paths.recoveryKey, 'utf8')
+  await recording.mutate('backups.test', { file, key })
+  await eventually(
+    'the backup test',
+    async () => (await recording.query<BackupStatus>('backups.status')).proven,
+  )
+}
+
+/** These features are used on the last day, because the identity providers run on the machine's clock. */
 async function useLastDay(recording: Recording): Promise<Partial<Manifest>> {
   const { topic, user, password } = await addPagers(recording)
   await addChat(recording)
@@ -78,7 +96,7 @@ async function useLastDay(recording: Recording): Promise<Partial<Manifest>> {
   await addAlarms(recording)
   await expireAlarm(recording)
   await addEscalations(recording)
-  const later = recording.isAtLeast('0.4.0') ? await useFeaturesOf040(recording) : undefined
+  const equipment = await useDutyAndEquipment(recording)
   await addImport(recording)
   const [ldap, oidc] = [await addDirectory(recording), await addSingleSignOn(recording)]
   await addIntegrations(recording)
@@ -89,51 +107,51 @@ async function useLastDay(recording: Recording): Promise<Partial<Manifest>> {
     pager: { topic, user, password },
     metricsToken,
     serverPorts: { ...serverPorts, ldap, oidc },
-    ...later,
+    ...equipment,
   }
 }
 
 async function record(recording: Recording): Promise<Omit<Manifest, 'version' | 'commit'>> {
   const { paths, context } = recording
-  const hasFilesAndEdges = recording.isAtLeast('0.2.0')
   const { recoveryCode } = await initialise(recording)
   await addPeople(recording)
   await addDevices(recording)
   await addConversations(recording)
   const lockedOut = await lockOut(recording)
-  if (hasFilesAndEdges) await addFiles(recording)
-  const token = hasFilesAndEdges ? await addToken(recording) : undefined
+  await addFiles(recording)
+  const token = await addToken(recording)
   await useDaily(recording)
   recording.forgetSessions()
-  const lastDay = recording.isAtLeast('0.3.0') ? await useLastDay(recording) : undefined
-  const edge = hasFilesAndEdges ? await recordEdgeOutage(recording) : undefined
+  const lastDay = await useLastDay(recording)
+  const edge = await recordEdgeOutage(recording)
 
   // Creating the recovery key needs recent authentication.
   await recording.login(ownerName)
   await recording.run(ownerName, 'backup', 'key', 'create', '--out', paths.recoveryKey)
   await recording.mutate('audit.takeCheckpoint')
   const { newest } = await recording.query<{ newest: { note: string } }>('audit.checkpoint')
-  const files = hasFilesAndEdges ? await recordFiles(recording) : []
+  const files = await recordFiles(recording)
   const commands = await recordCommands(recording)
-  const clientState = lastDay && (await recordClientState(recording))
+  const clientState = await recordClientState(recording)
   const queries = await recordQueries(recording)
-  if (lastDay) queries.push(...(await recordLocalQueries(recording)))
+  queries.push(...(await recordLocalQueries(recording)))
   await recording.run(ownerName, 'backup', 'create')
+  const backupName = readdirSync(join(paths.core, 'backups'))
+    .toSorted()
+    .findLast((name) => name.endsWith('.hfbackup'))
+  await testBackup(recording, backupName ?? '')
   const ca = await recording.core.ca()
   await recording.stopCore()
   renameSync(join(paths.core, 'backups'), paths.backups)
-  const backupName = readdirSync(paths.backups)
-    .toSorted()
-    .findLast((name) => name.endsWith('.hfbackup'))
 
   return {
     stoppedAt: context.clock.now(),
     owner: recording.account(ownerName),
     accounts: recording.accounts.filter((account) => !lockedOut.includes(account)),
-    backup: { file: `backups/${backupName}`, isSigned: recording.isAtLeast('0.2.0') },
+    backup: { file: `backups/${backupName}`, isSigned: true },
     ...{ ca, lockedOut, recoveryCode, agedProfiles, checkpoint: newest.note, files, commands, queries },
-    ...(token && { token }),
-    ...(edge && { edge }),
+    token,
+    edge,
     ...lastDay,
     ...clientState,
   }

@@ -1,7 +1,6 @@
 /** The state that the steps of a fixture's scenario share. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import semver from 'semver'
 import type { RawClient } from '../../raw-client.ts'
 import { type Account, fixturePaths } from '../fixture.ts'
 import { FixtureClock } from '../fixture-clock.ts'
@@ -11,24 +10,24 @@ export const ownerName = 'olga'
 /** Free, because the recording has a network namespace of its own. */
 export const ports = { core: 17443, edge: 17444 }
 
+/** Privileged calls need a sign-in within the last 5 minutes, which a recording on a busy machine outlasts. */
+const renewAfterMs = 3 * 60_000
+
 export class Recording {
   readonly paths: ReturnType<typeof fixturePaths>
   readonly context: FixtureContext
   readonly accounts: Account[] = []
-  readonly #version: string
   readonly #scratch: string
-  readonly #tokens = new Map<string, string>()
+  readonly #tokens = new Map<string, { token: string; at: number }>()
   #core: FixtureNode | null = null
 
   /** @param options.folder becomes the archive; files in `scratch` are discarded */
   constructor(options: {
-    version: string
     program: string
     startMs: number
     folder: string
     scratch: string
   }) {
-    this.#version = options.version
     this.#scratch = options.scratch
     this.paths = fixturePaths(options.folder)
     const clock = new FixtureClock(options.startMs)
@@ -39,10 +38,6 @@ export class Recording {
   get core(): FixtureNode {
     if (this.#core === null) throw new Error('The core is not running.')
     return this.#core
-  }
-
-  isAtLeast(version: string): boolean {
-    return semver.gte(this.#version, version)
   }
 
   account(name: string): Account {
@@ -73,8 +68,10 @@ export class Recording {
   }
 
   async token(name: string): Promise<string> {
-    const token = this.#tokens.get(name) ?? (await this.core.signIn(this.account(name))).token
-    this.#tokens.set(name, token)
+    const cached = this.#tokens.get(name)
+    if (cached && (name !== ownerName || performance.now() - cached.at < renewAfterMs)) return cached.token
+    const { token } = await this.core.signIn(this.account(name))
+    this.#tokens.set(name, { token, at: performance.now() })
     return token
   }
 

@@ -1,4 +1,4 @@
-/** Since 0.4.0: certificates from the site's own CA. */
+/** Certificates from the site's own CA. */
 import type { CertificateStatus } from '@holdfast/api/contract/certificate'
 import { eventually } from '../../harness.ts'
 import { SitePki } from '../../site-pki.ts'

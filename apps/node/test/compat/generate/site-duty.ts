@@ -1,4 +1,4 @@
-/** Since 0.4.0: the operations on duty roles, silences, roll calls and threads in an edge node's outbox. */
+/** The operations on duty roles, silences, roll calls and threads in an edge node's outbox. */
 import { eventually } from '../../harness.ts'
 import type { FixtureNode } from '../fixture-node.ts'
 import { alarmsIn, perform } from '../operations.ts'

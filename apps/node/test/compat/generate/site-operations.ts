@@ -1,4 +1,4 @@
-/** Since 0.3.0: undelivered messages, and every kind of operation in an edge node's outbox. */
+/** Undelivered messages, and every kind of operation in an edge node's outbox. */
 import type { CutLine } from '../../cut-line.ts'
 import { eventually } from '../../harness.ts'
 import type { SiteManifest } from '../fixture.ts'
@@ -74,7 +74,6 @@ export class SiteOperations {
     await irina.close()
     this.#token = (await this.#edge.signIn(recording.account('ben'))).token
     await initialState(this.#edge, this.#token)
-    if (!recording.isAtLeast('0.4.0')) return
     this.#dutyFrames = await prepareSiteDuty(recording, this.#edge, this.#token)
     await addSiteCertificate(recording, 'pier.chat.example.org', 'pier')
   }
@@ -162,7 +161,8 @@ export class SiteOperations {
       ['alarmPolicy.templates'],
       ['messages.setAside'],
       ['profiles.list'],
-      ...(recording.isAtLeast('0.4.0') ? ([['duty.list'], ['silences.list']] as const) : []),
+      ['duty.list'],
+      ['silences.list'],
     ] as const)
       queries.push({ as: 'ben', procedure, input, result: await this.#edge.query(token, procedure, input) })
     return {

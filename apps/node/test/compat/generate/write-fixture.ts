@@ -1,13 +1,13 @@
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, globSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { gzipSync } from 'node:zlib'
 import { archiveOf } from '../fixture.ts'
 import { Recording } from './recording.ts'
 
 const tarFlags = [
   ...['--create', '--sort=name', '--owner=0', '--group=0', '--numeric-owner'],
+  '--use-compress-program=gzip -9n',
   // etcd preallocates its write-ahead log in files of 64 MB.
   ...['--sparse', '--hole-detection=raw'],
   // The ballast is only reserved disk space, which a node creates at its start. Logs contain this machine's paths.
@@ -28,14 +28,15 @@ export async function writeFixture(
   try {
     const folder = join(scratch, 'fixture')
     mkdirSync(folder, { mode: 0o700 })
-    const recording = new Recording({ version, program, folder, scratch, startMs })
+    const recording = new Recording({ program, folder, scratch, startMs })
     const manifest = { version, commit, ...(await scenario(recording)) }
     writeFileSync(recording.paths.manifest, JSON.stringify(manifest, null, 2))
-    const tar = execFileSync('tar', [...tarFlags, ...readdirSync(folder)], {
-      cwd: folder,
-      maxBuffer: 256 * 1024 ** 2,
-    })
-    writeFileSync(archiveOf(version + suffix), gzipSync(tar, { level: 9 }))
+    // tar looks for holes only in files that have some, and a file system may allocate all of a preallocated file.
+    for (const file of globSync('*/etcd/**/wal/*', { cwd: folder }))
+      execFileSync('fallocate', ['--dig-holes', file], { cwd: folder })
+    const archive = join(scratch, 'fixture.tar.gz')
+    execFileSync('tar', [...tarFlags, '--file', archive, ...readdirSync(folder)], { cwd: folder })
+    copyFileSync(archive, archiveOf(version + suffix))
   } catch (error) {
     console.error(error)
     process.exitCode = 1
