@@ -1,4 +1,4 @@
-// `npm run interface`: records additions to the public interface; see docs/reference/compatibility.md.
+// `npm run interface`: records the public interface of the latest release; see apps/node/test/public-interface/README.md.
 import { usePinnedNode } from './lib/pinned-node.mjs'
 
 usePinnedNode()

@@ -1,11 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import * as z from 'zod'
 import { findBreaks } from './compare.ts'
-import type { Exception } from './exceptions.ts'
 import { describePython } from './extract/python.ts'
 import { describeSchema } from './extract/schemas.ts'
 import { format, item, parse } from './item.ts'
-import { judge } from './snapshot.ts'
 
 /** Lines are separated by `; ` here. */
 const tree = (lines: string) => parse(lines.replaceAll('; ', '\n'))
@@ -132,23 +130,6 @@ it('Python parameters keep their position, name and default', () => {
   expect(after('a, b=1, *, d')).toEqual(['C .f -d is new and required.'])
 })
 
-it('the text of a union merge is read, and written in order', () => {
+it('lines are read in any order, and written sorted', () => {
   expect(format(tree('b = x; a .y = string; a = object; b = y'))).toBe('a = object\na .y = string\nb = y\n')
-})
-
-describe('an exception', () => {
-  const exception: Exception = { kind: 'security', since: '0.10.0', reason: '', breaks: /^a was/ }
-  const verdict = (...names: string[]) =>
-    judge(tree('b'), new Map(names.map((name) => [name, tree('a; b')])), [exception])
-
-  it('covers earlier releases, and the working tree until its version is released', () => {
-    expect(verdict('0.9.0', 'current')).toEqual({ breaks: [], unusedExceptions: [] })
-  })
-
-  it('covers nothing from its release on', () => {
-    expect(verdict('0.10.0', 'current')).toEqual({
-      breaks: ['a was removed. [0.10.0, current]'],
-      unusedExceptions: [exception],
-    })
-  })
 })

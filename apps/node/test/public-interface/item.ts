@@ -42,7 +42,6 @@ export function format(root: Item, path = ''): string {
     .join('')
 }
 
-/** Accepts lines in any order and repeated paths, which a union merge leaves; the last line of a path counts. */
 export function parse(text: string): Item {
   const root = item()
   for (const line of text.split('\n').filter((each) => each !== '')) {

@@ -1,42 +1,37 @@
-/** The public interface may only grow: docs/reference/compatibility.md. */
-import { globSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+/** This version has the whole public interface of the latest release. See README.md. */
 import { beforeAll, expect, it } from 'vitest'
+import { isInChangelog } from '../compat/changelog.ts'
+import { latestRelease } from '../compat/release-build.ts'
 import { repoRoot } from '../source-files.ts'
-import { exceptions } from './exceptions.ts'
+import { breaks } from './breaks.ts'
+import { findBreaks } from './compare.ts'
 import { format, type Item } from './item.ts'
-import { advice, current, extract, judge, publicPart, readSnapshots } from './snapshot.ts'
+import { extract, readSnapshot } from './snapshot.ts'
 
 /** A guard against hanging: the extractor loads every command and runs the type checker. */
 const extractTimeoutMs = 300_000
 
-const snapshots = readSnapshots()
+const snapshot = readSnapshot()
 let now: Item
+let found: string[]
 
 beforeAll(async () => {
   now = await extract(repoRoot)
+  found = findBreaks(snapshot.content, now)
 }, extractTimeoutMs)
 
+it('the snapshot is that of the latest release', () => {
+  expect(snapshot.version, 'Run `npm run interface`.').toBe(latestRelease.version)
+})
+
 it('nothing public was removed or narrowed', () => {
-  expect(judge(now, snapshots, exceptions).breaks, advice).toEqual([])
+  const unlisted = found.filter((sentence) => !breaks.some(({ pattern }) => pattern.test(sentence)))
+  expect(unlisted, 'Keep the old name or behaviour, or list the change in breaks.ts.').toEqual([])
 })
 
-it('every addition is recorded', () => {
-  const linesOf = (root: Item) => new Set(format(root).split('\n'))
-  const [actual, recorded] = [linesOf(publicPart(now, current)), linesOf(snapshots.get(current)!)]
-  const changed = [...actual, ...recorded].filter((line) => actual.has(line) !== recorded.has(line))
-  expect(changed, 'Run `npm run interface` and commit the result.').toEqual([])
-})
-
-it('every exception is needed', () => {
-  expect(judge(now, snapshots, exceptions).unusedExceptions).toEqual([])
-})
-
-it('every release has a snapshot', () => {
-  const missing = globSync('apps/node/test/*/releases.json', { cwd: repoRoot })
-    .flatMap((path): { version: string }[] => JSON.parse(readFileSync(join(repoRoot, path), 'utf8')))
-    .filter(({ version }) => !snapshots.has(version))
-  expect(missing, 'Run `npm run interface -- release CHECKOUT`.').toEqual([])
+it('each listed break exists, and quotes its step in the changelog', () => {
+  expect(breaks.filter(({ pattern }) => !found.some((sentence) => pattern.test(sentence)))).toEqual([])
+  expect(breaks.filter(({ changelog }) => !isInChangelog(changelog))).toEqual([])
 })
 
 it('the type of every --json output is known', () => {

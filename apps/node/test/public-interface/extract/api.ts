@@ -18,7 +18,7 @@ interface Router {
 
 export async function procedures(sources: Sources, types: Types): Promise<Item> {
   const { checker } = sources
-  const router = await sources.required<Router>('api', 'appRouter')
+  const router = await sources.value<Router>('api', 'appRouter')
   const routerType = checker.getTypeOfSymbol(sources.symbol('api', 'appRouter'))!
   const field = (type: Type, name: string) => checker.getTypeOfSymbol(checker.getPropertyOfType(type, name)!)!
   const record = ['_def', 'record'].reduce(field, routerType)
@@ -32,7 +32,7 @@ export async function procedures(sources: Sources, types: Types): Promise<Item> 
 }
 
 export async function frames(sources: Sources, types: Types): Promise<Item> {
-  const client = mapped(await sources.required<Table<ZodType>>('api', 'clientFrames'), (schema) =>
+  const client = mapped(await sources.value<Table<ZodType>>('api', 'clientFrames'), (schema) =>
     item([], [['input', describeSchema(schema)]]),
   )
   const type = sources.checker.getDeclaredTypeOfSymbol(sources.symbol('api', 'ServerFrame'))
@@ -53,29 +53,29 @@ export async function frames(sources: Sources, types: Types): Promise<Item> {
 
 /** The callers of each procedure and frame. A caller who has to re-authenticate is not `unattended`. */
 export async function access(sources: Sources): Promise<Item> {
-  const roles = await sources.required<string[]>('api', 'roles')
-  const allowed = await sources.required<(action: string, role: string | null) => boolean>('api', 'allowed')
-  const tokens = (await sources.value<Table<Set<string>>>('api', 'programActions')) ?? {}
+  const roles = await sources.value<string[]>('api', 'roles')
+  const allowed = await sources.value<(action: string, role: string | null) => boolean>('api', 'allowed')
+  const tokens = await sources.value<Table<Set<string>>>('api', 'programActions')
   const needsProof = await sources.value<(action: string, input: object) => unknown>('api', 'needsProof')
-  const entries = mapped(await sources.required<Table<unknown>>('api', 'policy'), (_, action) =>
+  const entries = mapped(await sources.value<Table<unknown>>('api', 'policy'), (_, action) =>
     item([
       ...roles.filter((role) => allowed(action, role)),
       ...(allowed(action, null) ? ['anonymous'] : []),
       ...Object.keys(tokens).flatMap((ability) => (tokens[ability]!.has(action) ? [`token:${ability}`] : [])),
-      ...(needsProof?.(action, {}) ? [] : ['unattended']),
+      ...(needsProof(action, {}) ? [] : ['unattended']),
     ]),
   )
   return item([], entries)
 }
 
 export async function settings(sources: Sources): Promise<Item> {
-  const variableName = await sources.required<(key: string) => string>('node', 'variableName')
-  const keys = await sources.required<string[]>('node', 'configKeys')
+  const variableName = await sources.value<(key: string) => string>('node', 'variableName')
+  const keys = await sources.value<string[]>('node', 'configKeys')
   return item(
     [],
     [
-      ['node', describeSchema(await sources.required('node', 'configSchema'))],
-      ['facility', describeSchema(await sources.required('api', 'settingsUpdate'))],
+      ['node', describeSchema(await sources.value('node', 'configSchema'))],
+      ['facility', describeSchema(await sources.value('api', 'settingsUpdate'))],
       [
         'environment',
         item(
@@ -88,8 +88,8 @@ export async function settings(sources: Sources): Promise<Item> {
 }
 
 export async function errors(sources: Sources): Promise<Item> {
-  const statuses = await sources.required<Table<number>>('api', 'errorStatus')
-  const closeCodes = await sources.required<Table<number>>('api', 'closeCodes')
+  const statuses = await sources.value<Table<number>>('api', 'errorStatus')
+  const closeCodes = await sources.value<Table<number>>('api', 'closeCodes')
   return item(
     [],
     [
@@ -127,10 +127,10 @@ export async function limits(sources: Sources): Promise<Item> {
     return item([], children)
   }
   const tables = {
-    limits: await sources.required('api', 'limits'),
+    limits: await sources.value('api', 'limits'),
     rates: await sources.value('api', 'rates'),
     shares: await sources.value('api', 'shares'),
-    httpBounds: await sources.required('node', 'httpBounds'),
+    httpBounds: await sources.value('node', 'httpBounds'),
   }
   return describe(tables, '')!
 }

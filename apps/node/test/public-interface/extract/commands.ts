@@ -10,7 +10,7 @@ import type { Types } from './types.ts'
 
 export async function commands(sources: Sources, types: Types): Promise<Item> {
   const actions = traceActions(sources)
-  const build = await sources.required<() => Promise<Command>>('node', 'buildWholeProgram')
+  const build = await sources.value<() => Promise<Command>>('node', 'buildWholeProgram')
   const output = new JsonOutput(sources, types)
 
   function describe(command: Command): Item {
@@ -40,7 +40,7 @@ export async function commands(sources: Sources, types: Types): Promise<Item> {
 /** Notes where each command calls `.action()`. Node's type stripping keeps source positions. */
 function traceActions(sources: Sources): Map<Command, Position> {
   const positions = new Map<Command, Position>()
-  const require = createRequire(sources.fileOf('node', 'buildWholeProgram')!)
+  const require = createRequire(sources.fileOf('node', 'buildWholeProgram'))
   const { prototype } = (require('commander') as { Command: typeof Command }).Command
   const { action } = prototype
   prototype.action = function (handler) {

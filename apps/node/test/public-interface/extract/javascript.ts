@@ -6,7 +6,7 @@ import { type Entry, type Item, item } from '../item.ts'
 import type { Sources } from './sources.ts'
 import type { Types } from './types.ts'
 
-/** The SDK's two entry points, and the modules that the manual of 0.1.0 presented as its SDK. */
+/** The SDK's two entry points, and the public client modules. */
 const sdkModule =
   /^(sdk\/(index|node)|client(\/(api|login|device-key|browser-key-store|node|node-key-file|node-list))?)$/
 
@@ -51,19 +51,6 @@ export function sdk(sources: Sources, types: Types): Item {
           exported.map(([each, symbol]) => [each, describe(symbol)]),
         ),
       ]
-    })
-  return item([], entries)
-}
-
-/** The names that `contract/*`, `client/*` and `router` export. Only those of 0.1.0 are public: see snapshot.ts. */
-export function deepImports(sources: Sources): Item {
-  const entries = modules(sources)
-    .filter(([name]) => /^(contract\/|client\/|router$)/.test(name))
-    .map(([name, file]): Entry => {
-      const exported = [...sources.exportsOf(file)].map(
-        ([each, { flags }]): Entry => [each, item(flags & SymbolFlags.Value ? ['value'] : [])],
-      )
-      return [name, item([], exported)]
     })
   return item([], entries)
 }

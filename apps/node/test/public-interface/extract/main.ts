@@ -7,7 +7,7 @@ import { format, item } from '../item.ts'
 import { access, errors, frames, limits, procedures, settings } from './api.ts'
 import { commands } from './commands.ts'
 import { metrics, routes } from './http.ts'
-import { deepImports, sdk } from './javascript.ts'
+import { sdk } from './javascript.ts'
 import { python } from './python.ts'
 import { Sources } from './sources.ts'
 import { Types } from './types.ts'
@@ -17,7 +17,6 @@ const types = new Types(sources.checker)
 const sections = {
   access: await access(sources),
   commands: await commands(sources, types),
-  'deep-imports': deepImports(sources),
   errors: await errors(sources),
   frames: await frames(sources, types),
   limits: await limits(sources),

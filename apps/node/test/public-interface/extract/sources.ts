@@ -50,27 +50,21 @@ export class Sources implements Disposable {
     return [...this.#texts].filter(([path]) => path.startsWith(join(this.root, workspaces[workspace])))
   }
 
-  /** The file that declares an export; undefined in a release that lacks it. */
-  fileOf(workspace: Workspace, name: string): string | undefined {
+  /** The file that declares an export. */
+  fileOf(workspace: Workspace, name: string): string {
     const declaration = new RegExp(`^export (const|type|interface|(async )?function) ${name}\\b`, 'm')
     const found = this.files(workspace).filter(([, text]) => declaration.test(text))
     if (found.length > 1)
       throw new Error(`${name} must be unique, but is in ${found.map(([path]) => path).join(' and ')}.`)
-    return found[0]?.[0]
+    return found[0]?.[0] ?? missing(name)
   }
 
-  async value<T>(workspace: Workspace, name: string): Promise<T | undefined> {
-    const file = this.fileOf(workspace, name)
-    return file && (await import(file))[name]
-  }
-
-  /** Like `value`, for an export that every release has. */
-  async required<T>(workspace: Workspace, name: string): Promise<T> {
-    return (await this.value<T>(workspace, name)) ?? missing(name)
+  async value<T>(workspace: Workspace, name: string): Promise<T> {
+    return (await import(this.fileOf(workspace, name)))[name]
   }
 
   symbol(workspace: Workspace, name: string): TsSymbol {
-    return this.exportsOf(this.fileOf(workspace, name) ?? missing(name)).get(name)!
+    return this.exportsOf(this.fileOf(workspace, name)).get(name)!
   }
 
   exportsOf(file: string): Map<string, TsSymbol> {
