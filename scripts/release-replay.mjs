@@ -1,4 +1,4 @@
-// `npm run release:replay -- [VERSION...] [SCENARIO...]`: records the results of releases for the replay test.
+// `npm run release:replay -- [SCENARIO...]`: records the latest release's results for the replay test.
 import { usePinnedNode } from './lib/pinned-node.mjs'
 
 usePinnedNode()

@@ -1,6 +1,6 @@
 /**
  * Builds a published release from git history into .tools/releases/VERSION, with the release's own lock file and bundler
- * and without the admin UI. `node release-build.ts` builds every listed release.
+ * and without the admin UI. `node release-build.ts` builds the latest release.
  */
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -29,6 +29,8 @@ export interface BuiltRelease extends Release {
 export const releasesFile = join(import.meta.dirname, 'releases.json')
 /** Every published release, oldest first. */
 export const releases: Release[] = JSON.parse(readFileSync(releasesFile, 'utf8'))
+/** The release whose programs must keep working, and the only one that may run beside this version. */
+export const latestRelease = releases.at(-1) as Release
 
 const buildsFolder = join(repoRoot, '.tools/releases')
 const stampName = '.built-from'
@@ -86,10 +88,6 @@ async function buildInto(folder: string, { commit }: Release): Promise<void> {
   await installPackages(folder)
   const node = join(folder, nodePath)
   const path = [dirname(node), join(folder, 'node_modules/.bin'), process.env.PATH].join(delimiter)
-  const database = join(folder, 'packages/db')
-  // 0.1.0 bundles generated Prisma clients.
-  if (JSON.parse(readFileSync(join(database, 'package.json'), 'utf8')).scripts?.generate !== undefined)
-    await run(node, ['scripts/prisma.mjs', 'generate'], database, { PATH: path, CHECKPOINT_DISABLE: '1' })
   await run(node, ['scripts/lib/bundle.mjs', folder], folder, { PATH: path })
   await symlink('../../../etcd', join(folder, '.tools/etcd'))
   await writeFile(join(folder, stampName), commit)
@@ -103,4 +101,4 @@ async function run(program: string, args: string[], cwd: string, env: NodeJS.Pro
   })
 }
 
-if (import.meta.main) for (const release of releases) await buildRelease(release)
+if (import.meta.main) await buildRelease(latestRelease)

@@ -1,25 +1,6 @@
-/** Compares this version's results with a release's, and checks corrections against the changelog. */
-import semver from 'semver'
+/** Compares this version's results with the latest release's. */
+import type { Break } from './breaks.ts'
 import type { Json } from './recordings.ts'
-
-/** The evidence that an earlier result was wrong. A change under "Corrections" needs it. */
-export type Evidence =
-  /** A passage of the release's own manual that its result contradicts. `page` is relative to docs/. */
-  | { page: string; says: string }
-  /** The path of a text, list or count that the release had cut short. */
-  | { lostAt: string }
-
-export interface Correction {
-  scenario: string
-  case: string
-  /** The releases whose result no longer holds. */
-  releases: string[]
-  /** A quotation from an entry under "Breaking" or "Corrections" of a later version. */
-  changelog: string
-  evidence?: Evidence | undefined
-  /** The new values, by their path in the case's results. */
-  now: Record<string, Json>
-}
 
 const absent = '<absent>'
 const isObject = (value: Json): value is { [key: string]: Json } =>
@@ -36,9 +17,9 @@ export function differences(was: Json, now: Json = absent, path: string[] = []):
   return was === now ? [] : [{ path: path.join('.'), was, now }]
 }
 
-/** One line for each difference that no correction pins, and for each pinned value that is no difference. */
-export function faults(recorded: Json, replayed: Json, corrections: Pick<Correction, 'now'>[]): string[] {
-  const pinned = new Map(corrections.flatMap(({ now }) => Object.entries(now)))
+/** One line for each difference that no break pins, and for each pinned value that is no difference. */
+export function faults(recorded: Json, replayed: Json, breaks: Pick<Break, 'now'>[]): string[] {
+  const pinned = new Map(breaks.flatMap(({ now }) => Object.entries(now)))
   const found = differences(recorded, replayed)
   const isPinned = ({ path, now }: Difference) =>
     pinned.has(path) && differences(pinned.get(path) as Json, now).length === 0
@@ -48,71 +29,6 @@ export function faults(recorded: Json, replayed: Json, corrections: Pick<Correct
       .map(({ path, was, now }) => `${path} was ${JSON.stringify(was)}, and is ${JSON.stringify(now)}`),
     ...[...pinned.keys()]
       .filter((path) => !found.some((each) => each.path === path))
-      .map((path) => `${path} has a correction that no longer applies`),
+      .map((path) => `${path} has a break that no longer applies`),
   ]
-}
-
-const minQuotationLength = 20
-const plain = (text: string) => text.replaceAll('**', '').replaceAll(/\s+/g, ' ')
-
-export const quotes = (text: string, quotation: string): boolean =>
-  quotation.length >= minQuotationLength && plain(text).includes(plain(quotation))
-
-/** Later releases break no program. */
-const lastBreakingRelease = '0.4.0'
-
-function sectionsOf(changelog: string): { version: string; heading: string; entries: string[] }[] {
-  return changelog
-    .split(/^## /m)
-    .slice(1)
-    .flatMap((release) =>
-      release
-        .split(/^### /m)
-        .slice(1)
-        .map((section) => ({
-          version: release.split(/\s/, 1)[0] ?? '',
-          heading: section.split('\n', 1)[0] ?? '',
-          entries: section.split(/^- /m).slice(1),
-        })),
-    )
-}
-
-/** The versions that have a section "Breaking" although they may not. */
-export const forbiddenBreaks = (changelog: string): string[] =>
-  sectionsOf(changelog)
-    .filter(({ version, heading }) => /break/i.test(heading) && semver.gt(version, lastBreakingRelease))
-    .map(({ version }) => version)
-
-/**
- * The reason why a result of `release` may not change in this way; null if it may. The test `manual-evidence` checks the passages of manuals.
- * @param recorded the release's results of the case
- */
-export function objection(
-  changelog: string,
-  { changelog: quotation, evidence, now }: Pick<Correction, 'changelog' | 'evidence' | 'now'>,
-  release: string,
-  recorded: Json,
-): string | null {
-  const listing = sectionsOf(changelog).filter(
-    ({ version, entries }) =>
-      semver.gt(version, release) && entries.some((entry) => quotes(entry, quotation)),
-  )
-  if (
-    listing.some(({ version, heading }) => heading === 'Breaking' && semver.lte(version, lastBreakingRelease))
-  )
-    return null
-  if (!listing.some(({ heading }) => heading === 'Corrections')) return 'the changelog does not list it'
-  if (evidence === undefined) return 'a correction needs evidence that the earlier result was wrong'
-  if ('page' in evidence) return null
-  const was = evidence.lostAt
-    .split('.')
-    .reduce<Json | undefined>((value, key) => (value as Record<string, Json> | undefined)?.[key], recorded)
-  return isPartOf(was, now[evidence.lostAt]) ? null : `${evidence.lostAt} shows no lost data`
-}
-
-function isPartOf(was: Json | undefined, now: Json | undefined): boolean {
-  if (typeof was === 'number' && typeof now === 'number') return now > was
-  if (Array.isArray(was) && Array.isArray(now)) return now.length > was.length
-  if (typeof was !== 'string' || typeof now !== 'string') return false
-  return now.length > was.length && was.split(/\s+/).every((word) => now.includes(word))
 }

@@ -1,24 +1,23 @@
-/** Sorts the examples of a release's manual into replayed, excluded and missing ones. */
-import { exclusions, labelOf } from './exclusions.ts'
+/** Sorts the examples of the latest release's manual into replayed, excluded and missing ones. */
+import { type Exclusion, exclusions, labelOf } from './exclusions.ts'
 import { runsCommand } from './manual.ts'
 import { type Example, readExamples, readResults } from './recordings.ts'
-import { scenariosOf } from './scenarios.ts'
+import { scenarios } from './scenarios.ts'
 
-/** An example counts as replayed only by a step that succeeded in that release. */
-export function coverageOf(version: string) {
-  const steps: string[] = []
-  const fileTexts = new Set<string>()
-  for (const { name, since } of scenariosOf(version)) {
-    const own = Object.values(readResults(version, name))
-      .flat()
-      .flatMap(({ run, exit }) => (exit === 0 ? run : []))
-    steps.push(...own)
-    for (const { file, text } of readExamples(since))
-      if (file && own.some((step) => step.includes(file))) fileTexts.add(text)
-  }
+interface Coverage {
+  replayed: number
+  excluded: { label: string; exclusion: Exclusion }[]
+  missing: string[]
+}
+
+/** An example counts as replayed only by a step that succeeded in the release. */
+export function coverage(): Coverage {
+  const steps = scenarios
+    .flatMap(({ name }) => Object.values(readResults(name)).flat())
+    .flatMap(({ run, exit }) => (exit === 0 ? run : []))
   const isReplayed = ({ file, text }: Example) =>
-    file ? fileTexts.has(text) : steps.some((step) => runsCommand(step, text))
-  const examples = readExamples(version)
+    steps.some((step) => (file ? step.includes(file) : runsCommand(step, text)))
+  const examples = readExamples()
   const others = examples
     .filter((example) => !isReplayed(example))
     .map(labelOf)
@@ -31,7 +30,7 @@ export function coverageOf(version: string) {
 }
 
 if (import.meta.main) {
-  const { replayed, excluded, missing } = coverageOf(process.argv[2] ?? '')
+  const { replayed, excluded, missing } = coverage()
   for (const { label, exclusion } of excluded) console.log(`${exclusion.reason}\t${label.split('\n')[0]}`)
   for (const label of missing) console.log(`MISSING\t${label.split('\n')[0]}`)
   console.log(`${replayed} replayed, ${excluded.length} excluded, ${missing.length} missing`)

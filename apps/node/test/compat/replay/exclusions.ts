@@ -1,4 +1,4 @@
-/** The examples of the manuals that no case replays. */
+/** The examples of the latest release's manual that no case replays. */
 import type { Example } from './recordings.ts'
 
 export interface Exclusion {
@@ -35,12 +35,12 @@ export const exclusions: Exclusion[] = [
   },
   {
     reason: 'needs a container engine',
-    pattern: /container(s|-services)\.md |update\.md sh: (podman|docker|sed|\$EDITOR) /,
+    pattern: /container(s|-services)\.md |(update|restore)\.md sh: (podman|docker|sed|\$EDITOR) /,
     test: 'appliance/oci/oci.packages.test.ts',
   },
   {
     reason: 'needs Kubernetes',
-    pattern: /kubernetes\.md (yaml:|sh: (kubectl|helm|skopeo|ctr|podman) )/,
+    pattern: /kubernetes\.md (yaml:|sh: (kubectl|helm|skopeo|ctr|podman|printf|rm|holdfast (login|send)) )/,
     test: 'appliance/chart/chart.integration.test.ts',
   },
   {
@@ -86,7 +86,7 @@ export const exclusions: Exclusion[] = [
   },
   {
     reason: 'needs a browser',
-    pattern: / html:|\.html program:/,
+    pattern: / html:|\.html program:|unattended-screen\.md /,
     test: 'apps/admin/e2e/wall-display.spec.ts',
   },
   {
@@ -119,6 +119,7 @@ export const exclusions: Exclusion[] = [
     pattern: / sh: holdfast certificate acme /,
     test: integration('site-certificate'),
   },
+  { reason: 'runs a vulnerability scanner', pattern: / sh: grype /, test: null },
   { reason: 'configures nftables', pattern: /firewall\.md text:/, test: null },
   { reason: 'configures Alertmanager', pattern: /webhook_configs:/, test: integration('hooks-alertmanager') },
   {

@@ -31,7 +31,7 @@ const randomTexts: [RegExp, string][] = [
   [/\b([\dA-F]{2}:){31}[\dA-F]{2}\b/g, '<fingerprint>'],
   [/-----BEGIN CERTIFICATE[\s\S]+/g, '<certificates>'],
   [/\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b/g, '<uuid>'],
-  [/^(in\.[\w.-]{40,}|kaldvik-1-\d+-\d+|(escalation-)?[\w-]{43})$/g, '<generated>'],
+  [/^(in\.[\w.-]{40,}|kaldvik-1-\d+-\d+|(escalation-|reopen-)?[\w-]{43})$/g, '<generated>'],
   [/^[\w-]{43}\n[\w-]{22}$/g, '<generated with suffix>'],
   [/\bhf_[\w-]+/g, '<token>'],
   [/\bHF\w*-[\w-]{20,}|^([\dA-Z]{4}-){3}[\dA-Z]{4}$/g, '<code>'],

@@ -1,7 +1,8 @@
-/** The files in recorded/VERSION: the examples in a release's manual, and its results for each scenario. */
+/** The files in recorded/: the examples in the latest release's manual, and its results for each scenario. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { Document, parse, visit } from 'yaml'
+import { latestRelease } from '../release-build.ts'
 
 export type Json = null | boolean | number | string | Json[] | { [key: string]: Json }
 
@@ -24,33 +25,32 @@ export interface Example {
   text: string
 }
 
-const pathOf = (version: string, name: string) =>
-  join(import.meta.dirname, 'recorded', version, `${name}.yaml`)
+const pathOf = (name: string): string => join(import.meta.dirname, 'recorded', `${name}.yaml`)
 
-const parsed = new Map<string, unknown>()
+/** The first line of each file, which names the release. */
+const header = ` Recorded from release ${latestRelease.version} by \`npm run release:replay\`. Do not edit.`
 
-function read<T>(version: string, name: string): T {
-  const path = pathOf(version, name)
-  if (!existsSync(path))
-    throw new Error(`"${name}" is not recorded for ${version}. Run: npm run release:replay -- ${version}`)
-  if (!parsed.has(path)) parsed.set(path, parse(readFileSync(path, 'utf8')))
-  return parsed.get(path) as T
+function read<T>(name: string): T {
+  const text = existsSync(pathOf(name)) ? readFileSync(pathOf(name), 'utf8') : ''
+  if (!text.startsWith(`#${header}`))
+    throw new Error(`"${name}" is not recorded with ${latestRelease.version}. Run: npm run release:replay`)
+  return parse(text)
 }
 
-export const readResults = (version: string, scenario: string) => read<Results>(version, scenario)
-export const readExamples = (version: string) => read<Example[]>(version, 'manual')
+export const readResults = (scenario: string): Results => read(scenario)
+export const readExamples = (): Example[] => read('manual')
 
 /** The number of YAML nodes above a line of output. */
 const outputDepth = 7
 
-export function writeRecording(version: string, name: string, content: Results | Example[]): void {
+export function writeRecording(name: string, content: Results | Example[]): void {
   const document = new Document(content, { aliasDuplicateObjects: false })
-  document.commentBefore = ` Recorded from release ${version} by \`npm run release:replay\`. Do not edit.`
+  document.commentBefore = header
   visit(document, {
     Collection(_key, node, ancestors) {
       node.flow = ancestors.length >= outputDepth
     },
   })
-  mkdirSync(dirname(pathOf(version, name)), { recursive: true })
-  writeFileSync(pathOf(version, name), document.toString({ lineWidth: 0 }))
+  mkdirSync(dirname(pathOf(name)), { recursive: true })
+  writeFileSync(pathOf(name), document.toString({ lineWidth: 0 }))
 }

@@ -3,16 +3,14 @@ import { execFile } from 'node:child_process'
 import { globSync, readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { promisify } from 'node:util'
-import semver from 'semver'
 import { faketimeLibrary } from '../../lab/clock.ts'
 import { jsonLines } from '../json-lines.ts'
+import { latestRelease } from '../release-build.ts'
 import { normalise } from './normalise.ts'
 import { type Json, type Results, readExamples } from './recordings.ts'
 
 export interface Scenario {
   name: string
-  /** The first release that runs it. */
-  since: string
   cases: { name: string; steps: string[] }[]
 }
 
@@ -36,21 +34,19 @@ function readScenario(path: string): Scenario {
     const [name = '', ...lines] = section.split('\n')
     return { name, steps: lines.filter((line) => line !== '' && !line.startsWith('#')) }
   })
-  return { name: basename(path, '.sh'), since: basename(dirname(path)), cases }
+  return { name: basename(path, '.sh'), cases }
 }
 
-export const scenarios = globSync(join(import.meta.dirname, 'cases/*/*.sh'))
+export const scenarios = globSync(join(import.meta.dirname, 'cases/*.sh'))
   .toSorted()
   .map(readScenario)
 
-export const scenariosOf = (version: string) => scenarios.filter(({ since }) => semver.lte(since, version))
-
 const quoted = (text: string) => `'${text.replaceAll("'", `'\\''`)}'`
 
-function scriptOf({ since, cases }: Scenario): string {
+function scriptOf({ cases }: Scenario): string {
   return [
     'source "$REPLAY/sandbox/shell.sh"',
-    ...readExamples(since).flatMap(({ file, text }) => (file ? `printf %s ${quoted(text)} > ${file}` : [])),
+    ...readExamples().flatMap(({ file, text }) => (file ? `printf %s ${quoted(text)} > ${file}` : [])),
     ...cases.flatMap(({ steps }) => steps.map((step) => `step ${quoted(step)}`)),
   ].join('\n')
 }
@@ -72,7 +68,7 @@ export async function runScenario(scenario: Scenario, root: string): Promise<Run
     // It spares each command of this checkout a search for sources that are newer than the bundle.
     TEST_BUNDLED_ROOT: process.env.TEST_BUNDLED_ROOT,
     REPLAY: import.meta.dirname,
-    VERSION: scenario.since,
+    VERSION: latestRelease.version,
     FAKETIME: `${offsetSeconds < 0 ? '' : '+'}${offsetSeconds}`,
     FAKETIME_LIBRARY: faketimeLibrary(),
   }

@@ -13,8 +13,8 @@ interface Frame {
 }
 
 const [channelName, ...files] = process.argv.slice(2)
-const unanswered = ['mark', 'watch', 'presence', 'typing']
-const answers = ['hello', 'ready', 'ack', 'error', 'synced', 'pong']
+const unanswered = ['mark', 'watch', 'presence', 'typing', 'sound', 'unsubscribe', 'visibility']
+const answers = ['hello', 'ready', 'ack', 'error', 'synced', 'pong', 'result']
 const guardMs = 90_000
 const framesOf = (text: string): Frame[] => [JSON.parse(text)].flat()
 

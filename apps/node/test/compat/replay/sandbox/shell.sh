@@ -152,10 +152,13 @@ hook() {
   mutate channels.create "{\"name\":\"$1\",\"kind\":\"group\"}" > /dev/null && URL=$(holdfast webhook create "$1" --json | jq -er .url)
 }
 
+# Filters a timeline to the events that the state machine records itself. Nodes report the others, such as rings, with a delay.
+timeline_steps() { jq -c 'select(.event | IN("opened", "escalated", "acknowledged", "all-clear", "ended"))'; }
+
 # frames CHANNEL FILE...: see frames.ts.
 frames() { node "$REPLAY/sandbox/frames.ts" "$@"; }
 
-# fill CHANNEL COUNT: sends numbered messages. Notices count too, so that the sequences are the same in every release.
+# fill CHANNEL COUNT: sends numbered messages. Notices count too, so that the last message has the sequence number COUNT.
 fill() {
   local notices
   notices=$(messages "$1" | jq -s 'map(select(.kind == "notice")) | length')

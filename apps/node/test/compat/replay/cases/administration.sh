@@ -24,12 +24,16 @@ cp pw hr.password && holdfast person add hr --service --role helpdesk --password
 XDG_CONFIG_HOME=$PWD/hr python3 manual/hr-sync.py https://node1:7443 people.csv
 accounts
 
-## passwords in a log
-printf 'name,displayName\nlogged,Logged\n' > logged.csv && holdfast person import logged.csv > job.log
-password=$(cat logged?*.csv | sed '1s/^\xef\xbb\xbf//' | csv_rows | jq -er .password) && jq -Rsc --arg it "$password" '{hasPassword: contains($it)}' job.log
+## people file with a status column
+holdfast person import manual/import-people-3.csv --json
+accounts sigrid && accounts viktor
 
-## encoding of the password file
-first_bytes logged-passwords.csv
+## column names of other systems
+holdfast person import account-column.csv --json && accounts 'Anna Berg'
+holdfast person import rolle.csv --json && accounts kroth && accounts lwolf
+
+## setup file
+mkdir setup && (cd setup && OWNER=ingrid && holdfast setup-file --facility "Port of Kaldvik" --admin $OWNER --admin-password-file ../pw > /dev/null) && jq -c keys setup/setup.json
 
 ## DNS records
 holdfast discovery dns | grep -v '^;' | text

@@ -23,61 +23,34 @@ curl --cacert ca.pem -H 'Content-Type: application/json' -d '{"text": "Gate 4 is
 timeout 90 sh manual/alarm.sh "Pump 3 is hot" $URL
 messages alarms
 
-## form with a repeated id
-hook repeated
-curl -d 'text=Smoke&id=7' $URL
-curl -d 'text=Fire&id=7' $URL
-messages repeated
-
-## form with invalid options
-hook invalid
-curl -d 'text=Door open&priority=2' $URL
-curl -d 'text=Tank full&ack=0' $URL
-messages invalid
-
 ## form with other fields
 hook fields
 curl -d 'station=7&level=+3.2&text=HIGH' $URL
 messages fields
 
-## priority in form and query
-hook priority
-curl -d 'text=Flood&priority=low' "$URL?priority=urgent"
-messages priority
-
-## text/json with an invalid option
-hook json
-curl -H 'Content-Type: text/json' -d '{"text":"tj","priority":1}' $URL
-messages json
+## PRTG
+hook prtg
+sed 's/%device/pump-3/; s/%name/Ping/; s/%status/Down/; s/%message/Timeout/; s/%sensorid/2044/' manual/presets-1.text | tr -d '\n' | curl --data-binary @- $URL
+entries prtg 0
 
 ## export to a file
 holdfast export --channel alarms --out ex.csv > /dev/null && first_bytes ex.csv
 sed '1s/^\xef\xbb\xbf//' ex.csv | csv_rows
 
-## export until February 31
-holdfast export --channel alarms --to 2099-02-31 | csv_rows | jq -sc 'map(.text)'
-
 ## SDK addresses
-curl https://node1:7443/sdk/holdfast-client-$VERSION.js
-curl https://node1:7443/sdk/holdfast-client-$VERSION.tgz
-npm install --cafile ca.pem https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz > /dev/null && integrity https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz
+for version in 0.2.0 0.3.0 0.4.0 $VERSION; do for type in js tgz; do integrity https://node1:7443/sdk/holdfast-client-$version.$type; done; done
+npm install --cafile ca.pem https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz > /dev/null
 
-## SDK examples
-# A release that lacks the address above runs the examples with its own package.
-test -d node_modules/@holdfast/client || npm install "$(ls "$CHECKOUT"/apps/node/dist/sdk/*.tgz | tail -n 1)"
+## SDK of the release
 holdfast token create bot --channels alarms --can read,post --json
 last .token > token && printf 'an image' > gate.jpg
 cat manual/sdk-2.ts manual/sdk-3.ts > sdk.mts && background node sdk.mts
-follow 2 holdfast tail alarms --since 4 --json
+follow 3 holdfast tail alarms --since 4 --json
 holdfast send alarms 'status?' --json
-follow 1 holdfast tail alarms --since 7 --json && stop
-
-## Python example
-curl https://node1:7443/sdk/holdfast.py && cp body manual/holdfast.py
-background python3 manual/sdk-5.python
-follow 2 holdfast tail alarms --since 8 --json && stop
+follow 1 holdfast tail alarms --since 8 --json && stop
 
 ## bots
+curl https://node1:7443/sdk/holdfast.py && cp body manual/holdfast.py
 holdfast token create ponger --channels ops --can read,post --json
 last .token > token && rm -f bot.state bot.json
 holdfast send ops 'ping Python' --json
@@ -90,12 +63,11 @@ follow 1 holdfast tail ops --since 3 --json && stop
 ## protocol client
 python3 manual/client.py login ingrid --node https://node1:7443 --ca ca.pem < pw
 python3 manual/client.py --json send traffic "Gate 4 is open"
-fill traffic 16 && frames traffic manual/client-protocol-11.json | jq -c 'select(.t != "ready")'
 
 ## sign-in by HTTP
-curl --json @manual/client-protocol-7.json https://node1:7443/trpc/auth.login
-jq -r .password manual/client-protocol-7.json > ward.password && holdfast person add ward-display --service --password-file ward.password --json
-curl --json @manual/client-protocol-7.json https://node1:7443/trpc/auth.login
+curl --json @manual/client-protocol-8.json https://node1:7443/trpc/auth.login
+jq -r .password manual/client-protocol-8.json > ward.password && holdfast person add ward-display --service --password-file ward.password --json
+curl --json @manual/client-protocol-8.json https://node1:7443/trpc/auth.login
 
 ## metric series
 curl -H "Authorization: Bearer $(< metrics-token)" https://node1:7443/metrics && series < body

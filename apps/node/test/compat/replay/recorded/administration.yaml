@@ -1,4 +1,4 @@
-# Recorded from release 0.2.0 by `npm run release:replay`. Do not edit.
+# Recorded from release 0.5.0 by `npm run release:replay`. Do not edit.
 
 first start:
   - run: facility && people anna claire
@@ -9,8 +9,8 @@ first start:
   - run: for name in harbour pumps; do mutate channels.create "{\"name\":\"$name\",\"kind\":\"group\"}"; done
     exit: 0
     output:
-      - { id: <c_id>, name: harbour, kind: group, topic: "", head: 0, floor: 1, archived: false, title: harbour, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 1, joined: true, createdAt: <now> }
-      - { id: <c_id>, name: pumps, kind: group, topic: "", head: 0, floor: 1, archived: false, title: pumps, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 1, joined: true, createdAt: <now> }
+      - { id: <c_id>, name: harbour, topic: "", head: 0, floor: 1, kind: group, archived: false, myRole: manager, title: harbour, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 1, joined: true, createdAt: <now> }
+      - { id: <c_id>, name: pumps, topic: "", head: 0, floor: 1, kind: group, archived: false, myRole: manager, title: pumps, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 1, joined: true, createdAt: <now> }
   - run: holdfast group create crew --members anna --json
     exit: 0
     output:
@@ -25,7 +25,7 @@ grants:
   - run: holdfast grant use --code-file code.txt --json && accounts anna
     exit: 0
     output:
-      - { id: <p_id>, name: anna, displayName: Anna, role: operator, kind: person, isProgram: false, status: active, mustChange: false, factors: [], factorResetBy: null, createdAt: <now>, lockedUntil: null, lastSeenAt: <any>, presence: <any> }
+      - { id: <p_id>, name: anna, displayName: Anna, role: operator, kind: person, isProgram: false, status: active, mustChange: false, factors: [], providers: [], factorResetBy: null, createdAt: <now>, lockedUntil: null, lastSeenAt: <any>, presence: <any> }
       - { name: anna, displayName: Anna, role: operator, kind: person, status: active }
   - run: holdfast grant create gateway --uses 1000 --days 366 --json
     exit: 0
@@ -58,12 +58,12 @@ confirm a password reset:
   - run: XDG_CONFIG_HOME=$PWD/sven holdfast person confirm claire --yes --json
     exit: 0
     output:
-      - { id: <p_id>, name: claire, displayName: Claire, role: member, kind: person, isProgram: false, status: active, mustChange: false, factors: [], factorResetBy: null, createdAt: <now>, lockedUntil: null, lastSeenAt: <any>, presence: <any>, pastClosedAt: null, updatedAt: <now>, groups: [], channels: [], devices: [ { id: <d_id>, personId: <p_id>, personName: claire, personRole: member, name: holdfast on kaldvik-1, platform: <string>, site: main, status: pending, thumbprint: <string>, serial: null, tags: [], expiresAt: null, enrolledAt: <now>, decidedAt: null, decidedBy: null, lastSeenAt: <any>, certificate: null, presence: <any> } ], sessions: [ { id: <s_id>, personId: <p_id>, personName: claire, deviceId: <d_id>, deviceName: holdfast on kaldvik-1, userAgent: holdfast-cli/<version>, remote: 127.0.0.1, createdAt: <now>, expiresAt: <now+7d>, current: false } ] }
+      - { id: <p_id>, name: claire, displayName: Claire, role: member, kind: person, isProgram: false, status: active, mustChange: false, factors: [], providers: [], factorResetBy: null, createdAt: <now>, lockedUntil: null, lastSeenAt: <any>, presence: <any>, pastClosedAt: null, updatedAt: <now>, groups: [], channels: [], devices: [ { id: <d_id>, personId: <p_id>, personName: claire, personRole: member, name: holdfast on kaldvik-1, platform: <string>, site: main, status: pending, thumbprint: <string>, serial: null, tags: [], expiresAt: null, enrolledAt: <now>, decidedAt: null, decidedBy: null, lastSeenAt: <any>, personDisplayName: Claire, offlineAlertMinutes: null, certificate: null, presence: <any>, approvalCode: <string>, lastConnection: null } ], sessions: [ { id: <s_id>, personId: <p_id>, personName: claire, deviceId: <d_id>, deviceName: holdfast on kaldvik-1, userAgent: holdfast-cli/<version>, remote: 127.0.0.1, createdAt: <now>, expiresAt: <now+7d>, current: false } ] }
 personnel sync:
   - run: cp pw hr.password && holdfast person add hr --service --role helpdesk --password-file hr.password --json
     exit: 0
     output:
-      - { id: <p_id>, name: hr, displayName: hr, role: helpdesk, kind: service, isProgram: false, status: active, mustChange: false, factors: [], factorResetBy: null, createdAt: <now>, lockedUntil: null, lastSeenAt: <any>, presence: <any> }
+      - { id: <p_id>, name: hr, displayName: hr, role: helpdesk, kind: service, isProgram: false, status: active, mustChange: false, factors: [], providers: [], factorResetBy: null, createdAt: <now>, lockedUntil: null, lastSeenAt: <any>, presence: <any> }
   - run: XDG_CONFIG_HOME=$PWD/hr python3 manual/hr-sync.py https://node1:7443 people.csv
     exit: 0
   - run: accounts
@@ -76,18 +76,32 @@ personnel sync:
       - { name: new-ola, displayName: Ola Ås, role: member, kind: person, status: active }
       - { name: new-tor, displayName: "Berg, Tor", role: member, kind: person, status: active }
       - { name: sven, displayName: sven, role: security, kind: person, status: active }
-passwords in a log:
-  - run: printf 'name,displayName\nlogged,Logged\n' > logged.csv && holdfast person import logged.csv > job.log
-    exit: 0
-  - run: "password=$(cat logged?*.csv | sed '1s/^\\xef\\xbb\\xbf//' | csv_rows | jq -er .password) && jq -Rsc --arg it \"$password\" '{hasPassword: contains($it)}' job.log"
+people file with a status column:
+  - run: holdfast person import manual/import-people-3.csv --json
     exit: 0
     output:
-      - { hasPassword: false }
-encoding of the password file:
-  - run: first_bytes logged-passwords.csv
+      - { added: [ { name: sigrid, password: <string> } ], refused: [], skipped: [ { line: 3, why: <string> } ], passwords: manual/import-people-3-passwords.csv }
+  - run: accounts sigrid && accounts viktor
     exit: 0
     output:
-      - " 6e 61 6d"
+      - { name: sigrid, displayName: Sigrid Nygård, role: member, kind: person, status: active }
+column names of other systems:
+  - run: holdfast person import account-column.csv --json && accounts 'Anna Berg'
+    exit: 0
+    output:
+      - { added: [ { name: aberg, password: <string> } ], refused: [], skipped: [], passwords: account-column-passwords.csv }
+      - { name: aberg, displayName: Anna Berg, role: member, kind: person, status: active }
+  - run: holdfast person import rolle.csv --json && accounts kroth && accounts lwolf
+    exit: 0
+    output:
+      - { added: [ { name: kroth, password: <string> }, { name: lwolf, password: <string> } ], refused: [], skipped: [], passwords: rolle-passwords.csv }
+      - { name: kroth, displayName: Kai Roth, role: member, kind: person, status: active }
+      - { name: lwolf, displayName: Lea Wolf, role: member, kind: person, status: active }
+setup file:
+  - run: mkdir setup && (cd setup && OWNER=ingrid && holdfast setup-file --facility "Port of Kaldvik" --admin $OWNER --admin-password-file ../pw > /dev/null) && jq -c keys setup/setup.json
+    exit: 0
+    output:
+      - [ backupKey, backupSigningKey, facility, joinKey, owner, password ]
 DNS records:
   - run: holdfast discovery dns | grep -v '^;' | text
     exit: 0
@@ -206,7 +220,7 @@ require second factors:
   - run: holdfast settings set factorRules '{"owner":"passkey","security":"passkey","helpdesk":"factor"}' --json
     exit: 0
     output:
-      - { deviceApproval: manual, deviceRequired: false, sessionDays: 30, sessionIdleDays: 7, lockoutAttempts: 5, passwordMinLength: 10, defaultRetentionDays: null, factorRules: { owner: passkey, security: passkey, helpdesk: factor }, factorGraceDays: 14, serviceBudget: 20, allowedOrigins: "", largestFileMb: 16384, personFilesGb: 50, channelFilesGb: 0, facilityFilesGb: 0, refusedFileTypes: "", uncheckedFiles: send, fileRetentionDays: null, facility: Kaldvik, version: 2 }
+      - { deviceApproval: manual, deviceRequired: false, sessionDays: 30, sessionIdleDays: 7, offlineSignInHours: 72, lockoutAttempts: 5, passwordMinLength: 10, defaultRetentionDays: null, directRetention: false, memberChannels: false, factorRules: { owner: passkey, security: passkey, helpdesk: factor }, factorGraceDays: 14, browserStorage: true, pagerText: true, pagerAckWithoutText: true, serviceBudget: 20, allowedOrigins: "", largestFileMb: 16384, personFilesGb: 50, channelFilesGb: 0, facilityFilesGb: 0, refusedFileTypes: "", uncheckedFiles: send, fileRetentionDays: null, facility: Kaldvik, version: 2 }
 recover the owner:
   - run: stop $CORE_PID && mv srv/holdfast var/lib/ && start holdfast serve --data ./var/lib/holdfast --port 443
     exit: 0

@@ -1,4 +1,4 @@
-# Recorded from release 0.4.0 by `npm run release:replay`. Do not edit.
+# Recorded from release 0.5.0 by `npm run release:replay`. Do not edit.
 
 first start:
   - run: holdfast init --data ./srv/holdfast --facility Kaldvik --node tower-1 --admin ingrid --admin-password-file pw --json
@@ -16,9 +16,9 @@ first start:
   - run: for name in traffic alarms ops; do mutate channels.create "{\"name\":\"$name\",\"kind\":\"group\"}"; done
     exit: 0
     output:
-      - { id: <c_id>, name: traffic, kind: group, topic: "", head: 0, floor: 1, archived: false, title: traffic, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 1, joined: true, createdAt: <now> }
-      - { id: <c_id>, name: alarms, kind: group, topic: "", head: 0, floor: 1, archived: false, title: alarms, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 1, joined: true, createdAt: <now> }
-      - { id: <c_id>, name: ops, kind: group, topic: "", head: 0, floor: 1, archived: false, title: ops, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 1, joined: true, createdAt: <now> }
+      - { id: <c_id>, name: traffic, topic: "", head: 0, floor: 1, kind: group, archived: false, myRole: manager, title: traffic, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 1, joined: true, createdAt: <now> }
+      - { id: <c_id>, name: alarms, topic: "", head: 0, floor: 1, kind: group, archived: false, myRole: manager, title: alarms, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 1, joined: true, createdAt: <now> }
+      - { id: <c_id>, name: ops, topic: "", head: 0, floor: 1, kind: group, archived: false, myRole: manager, title: ops, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 1, joined: true, createdAt: <now> }
 tokens:
   - run: holdfast token create gate-4 --channels traffic,alarms --can read,post --json
     exit: 0
@@ -80,38 +80,6 @@ webhook:
       - { channel: <c_id>, seq: 2, id: pump3-1714, from: <p_id>, at: <now>, kind: text, body: Pump 3 is hot, priority: urgent, fromName: alarms-webhook }
       - { channel: <c_id>, seq: 3, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: Gate 4 is open, priority: high, fromName: alarms-webhook }
       - { channel: <c_id>, seq: 4, id: <generated>, from: <p_id>, at: <now>, kind: text, body: Pump 3 is hot, priority: urgent, fromName: alarms-webhook }
-form with a repeated id:
-  - run: hook repeated
-    exit: 0
-  - run: curl -d 'text=Smoke&id=7' $URL
-    exit: 0
-    output:
-      - { status: 200, body: { channel: <c_id>, seq: 1, id: <generated>, at: <now>, ok: true } }
-  - run: curl -d 'text=Fire&id=7' $URL
-    exit: 0
-    output:
-      - { status: 200, body: { channel: <c_id>, seq: 2, id: <generated>, at: <now>, ok: true } }
-  - run: messages repeated
-    exit: 0
-    output:
-      - { channel: <c_id>, seq: 1, id: <generated>, from: <p_id>, at: <now>, kind: text, body: "Smoke\nid: 7", fromName: repeated-webhook, priority: normal }
-      - { channel: <c_id>, seq: 2, id: <generated>, from: <p_id>, at: <now>, kind: text, body: "Fire\nid: 7", fromName: repeated-webhook, priority: normal }
-form with invalid options:
-  - run: hook invalid
-    exit: 0
-  - run: curl -d 'text=Door open&priority=2' $URL
-    exit: 0
-    output:
-      - { status: 200, body: { channel: <c_id>, seq: 1, id: <m_id>, at: <now>, ok: true } }
-  - run: curl -d 'text=Tank full&ack=0' $URL
-    exit: 0
-    output:
-      - { status: 200, body: { channel: <c_id>, seq: 2, id: <m_id>, at: <now>, ok: true } }
-  - run: messages invalid
-    exit: 0
-    output:
-      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: "Door open\npriority: 2", fromName: invalid-webhook, priority: normal }
-      - { channel: <c_id>, seq: 2, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: "Tank full\nack: 0", fromName: invalid-webhook, priority: normal }
 form with other fields:
   - run: hook fields
     exit: 0
@@ -123,28 +91,17 @@ form with other fields:
     exit: 0
     output:
       - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: "HIGH\nstation: 7\nlevel: +3.2", fromName: fields-webhook, priority: normal }
-priority in form and query:
-  - run: hook priority
+PRTG:
+  - run: hook prtg
     exit: 0
-  - run: curl -d 'text=Flood&priority=low' "$URL?priority=urgent"
-    exit: 0
-    output:
-      - { status: 200, body: { channel: <c_id>, seq: 1, id: <m_id>, at: <now>, ok: true } }
-  - run: messages priority
-    exit: 0
-    output:
-      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: "Flood\npriority: low", priority: urgent, fromName: priority-webhook }
-text/json with an invalid option:
-  - run: hook json
-    exit: 0
-  - run: "curl -H 'Content-Type: text/json' -d '{\"text\":\"tj\",\"priority\":1}' $URL"
+  - run: sed 's/%device/pump-3/; s/%name/Ping/; s/%status/Down/; s/%message/Timeout/; s/%sensorid/2044/' manual/presets-1.text | tr -d '\n' | curl --data-binary @- $URL
     exit: 0
     output:
       - { status: 200, body: { channel: <c_id>, seq: 1, id: <m_id>, at: <now>, ok: true } }
-  - run: messages json
+  - run: entries prtg 0
     exit: 0
     output:
-      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: "tj\npriority: 1", fromName: json-webhook, priority: normal }
+      - { channel: <c_id>, seq: 1, id: <m_id>, from: <p_id>, at: <now>, kind: text, body: device=pump-3&sensor=Ping&status=Down&message=Timeout&sensorid=2044, priority: normal }
 export to a file:
   - run: holdfast export --channel alarms --out ex.csv > /dev/null && first_bytes ex.csv
     exit: 0
@@ -157,27 +114,21 @@ export to a file:
       - { seq: "2", at: ISO <now>, from: alarms-webhook, text: Pump 3 is hot, priority: urgent, answers: "", files: "", lostNode: "" }
       - { seq: "3", at: ISO <now>, from: alarms-webhook, text: Gate 4 is open, priority: high, answers: "", files: "", lostNode: "" }
       - { seq: "4", at: ISO <now>, from: alarms-webhook, text: Pump 3 is hot, priority: urgent, answers: "", files: "", lostNode: "" }
-export until February 31:
-  - run: holdfast export --channel alarms --to 2099-02-31 | csv_rows | jq -sc 'map(.text)'
-    exit: 0
-    output:
-      - [ Pump 3 is hot, Pump 3 is hot, Gate 4 is open, Pump 3 is hot ]
 SDK addresses:
-  - run: curl https://node1:7443/sdk/holdfast-client-$VERSION.js
+  - run: for version in 0.2.0 0.3.0 0.4.0 $VERSION; do for type in js tgz; do integrity https://node1:7443/sdk/holdfast-client-$version.$type; done; done
     exit: 0
     output:
-      - { status: 200 }
-  - run: curl https://node1:7443/sdk/holdfast-client-$VERSION.tgz
-    exit: 0
-    output:
-      - { status: 200 }
-  - run: npm install --cafile ca.pem https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz > /dev/null && integrity https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz
-    exit: 0
-    output:
+      - SmulRojAJVH4NrgN+uMhk8aAbFWdcphtqGpidmlhe2j7Xdl2igkeqJ+IxZ5/OI55nsS9ytmGshR25N7XA6xs8A==
       - KNaLEx/8fPzLk/cN8Rf6GeZi+2fg22tpnPfWZWhR8zq76DRuMbXlW947egcn6v6wZU9peecznogw3GCsmmr4DA==
-SDK examples:
-  - run: test -d node_modules/@holdfast/client || npm install "$(ls "$CHECKOUT"/apps/node/dist/sdk/*.tgz | tail -n 1)"
+      - ZAGwRh0+2/2M8xA1vmVkAbdhBFB1GdDN89OR1u9h0Q1LrY1NH9rPL/4j49W6ef8FQY/Iqoy2ePIjd5dPu98xcw==
+      - gldeHCohAAzmcn7yDN5fVPXbPigqBWEKVsaKKw9zKnH8WJPUNm7APpbU58Sf18SWTWEGcX5J1Pa6ccdrKtY30g==
+      - umz8qeicSoUXrt23tKlH89umtPoMaQCuL0NayLgJlwcZtuU0S2XTH8SUn3OquXDHYvZAZIiEB15ij6656moKiA==
+      - qCFmxMS7+hHyGAL9/w+QHw3RAuPC10Kx7dmzwHi5CxylI/vHGXKLIJOtbfzpTgRehXwrQrJpCicjijPQKpDySQ==
+      - 4i9Ob9zrGrF70tu/QOO411XI7y++BOCvf5lpNo+lc55bb0aCvQ/+O4A6n9AtIq2S506+OQZQltyIMkdY3jB94w==
+      - KPcio3AQF/UZ9gnErGcjmoJdtwO89+VhYyY2kN5W1kpSp7YqsjW+PdUMDXbkVuc9+xpOgBpp62acgDVFjqh70A==
+  - run: npm install --cafile ca.pem https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz > /dev/null
     exit: 0
+SDK of the release:
   - run: holdfast token create bot --channels alarms --can read,post --json
     exit: 0
     output:
@@ -186,32 +137,25 @@ SDK examples:
     exit: 0
   - run: cat manual/sdk-2.ts manual/sdk-3.ts > sdk.mts && background node sdk.mts
     exit: 0
-  - run: follow 2 holdfast tail alarms --since 4 --json
+  - run: follow 3 holdfast tail alarms --since 4 --json
     exit: 0
     output:
-      - { channel: <c_id>, seq: 5, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: The bot is here., priority: high, fromName: bot }
-      - { channel: <c_id>, seq: 6, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: Somebody is at gate 4, files: [ { id: <f_id>, name: gate.jpg, size: 8, type: image/jpeg } ], fromName: bot }
+      - { channel: <c_id>, seq: 5, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: The bot is online., priority: high, fromName: bot }
+      - { channel: <c_id>, seq: 6, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: Somebody is at gate 4, priority: urgent, fromName: bot }
+      - { channel: <c_id>, seq: 7, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: gate.jpg, target: 6, files: [ { id: <f_id>, name: gate.jpg, size: 8, type: image/jpeg } ], fromName: bot }
   - run: holdfast send alarms 'status?' --json
     exit: 0
     output:
-      - { id: <ulid>, channel: <c_id>, seq: 7, at: <now>, duplicate: false }
-  - run: follow 1 holdfast tail alarms --since 7 --json && stop
+      - { id: <ulid>, channel: <c_id>, seq: 8, at: <now>, duplicate: false }
+  - run: follow 1 holdfast tail alarms --since 8 --json && stop
     exit: 0
     output:
-      - { channel: <c_id>, seq: 8, id: <c_id>.7.1, from: <p_id>, at: <now>, kind: text, body: All pumps run., target: 7, data: { mentions: { repliedTo: <p_id> } }, fromName: bot }
-Python example:
+      - { channel: <c_id>, seq: 9, id: <c_id>.8.1, from: <p_id>, at: <now>, kind: text, body: All pumps are running., target: 8, data: { mentions: { repliedTo: <p_id> } }, fromName: bot }
+bots:
   - run: curl https://node1:7443/sdk/holdfast.py && cp body manual/holdfast.py
     exit: 0
     output:
       - { status: 200 }
-  - run: background python3 manual/sdk-5.python
-    exit: 0
-  - run: follow 2 holdfast tail alarms --since 8 --json && stop
-    exit: 0
-    output:
-      - { channel: <c_id>, seq: 9, id: <hex>, from: <p_id>, at: <now>, kind: text, body: Pump 3 is hot, priority: urgent, fromName: bot }
-      - { channel: <c_id>, seq: 10, id: <hex>, from: <p_id>, at: <now>, kind: text, body: Somebody is at gate 4, files: [ { id: <f_id>, name: gate.jpg, size: 8, type: image/jpeg } ], fromName: bot }
-bots:
   - run: holdfast token create ponger --channels ops --can read,post --json
     exit: 0
     output:
@@ -245,22 +189,16 @@ protocol client:
     exit: 0
     output:
       - { t: ack, id: <hex>-<hex>, channel: <c_id>, seq: 1, at: <now> }
-  - run: fill traffic 16 && frames traffic manual/client-protocol-11.json | jq -c 'select(.t != "ready")'
-    exit: 0
-    output:
-      - { t: hello, protocol: 1, node: <n_id>, nodeName: tower-1, facility: Kaldvik, nonce: <string>, version: <version>, at: <now> }
-      - { t: page, channel: <c_id>, entries: [ { channel: <c_id>, seq: 16, id: traffic-15, from: <p_id>, at: <now>, kind: text, body: Message 15 }, { channel: <c_id>, seq: 17, id: traffic-16, from: <p_id>, at: <now>, kind: text, body: Message 16 } ], floor: 1, head: 17, more: false }
-      - { t: synced, id: 1 }
 sign-in by HTTP:
-  - run: curl --json @manual/client-protocol-7.json https://node1:7443/trpc/auth.login
+  - run: curl --json @manual/client-protocol-8.json https://node1:7443/trpc/auth.login
     exit: 0
     output:
       - { status: 401, body: { error: { message: <string>, code: -32001, data: { code: UNAUTHORIZED, httpStatus: 401, path: auth.login, holdfast: wrong-credentials, retryAfterMs: null } } } }
-  - run: jq -r .password manual/client-protocol-7.json > ward.password && holdfast person add ward-display --service --password-file ward.password --json
+  - run: jq -r .password manual/client-protocol-8.json > ward.password && holdfast person add ward-display --service --password-file ward.password --json
     exit: 0
     output:
       - { id: <p_id>, name: ward-display, displayName: ward-display, role: member, kind: service, isProgram: false, status: active, mustChange: false, factors: [], providers: [], factorResetBy: null, createdAt: <now>, lockedUntil: null, lastSeenAt: <any>, presence: <any> }
-  - run: curl --json @manual/client-protocol-7.json https://node1:7443/trpc/auth.login
+  - run: curl --json @manual/client-protocol-8.json https://node1:7443/trpc/auth.login
     exit: 0
     output:
       - { status: 200, body: { result: { data: { sessionId: <s_id>, person: { id: <p_id>, name: ward-display, displayName: ward-display, role: member }, mustChange: false, deviceId: null, deviceStatus: null, expiresAt: <now+30d>, token: <string> } } } }

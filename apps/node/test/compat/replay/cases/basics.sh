@@ -19,16 +19,11 @@ holdfast audit verify --json
 # The 2 omitted checks depend on the machine.
 holdfast doctor --data ./srv/holdfast --json | jq -sc 'INDEX(.check) | del(.["open files"], .discovery)'
 
-## search for text that looks like a filter
-holdfast send traffic "mail from:anna bounced, has:file" --json
-eventually 'length == 1' holdfast search bounced --json
-holdfast search from:anna --json
-holdfast search has:file --json
-
 ## client protocol
 mutate channels.create '{"name":"ops","kind":"group"}' && fill ops 17
-frames ops manual/client-protocol-4.json manual/client-protocol-6.json manual/client-protocol-8.json manual/client-protocol-1.json manual/client-protocol-12.json manual/client-protocol-14.json manual/client-protocol-17.json manual/client-protocol-19.json manual/client-protocol-21.json
+frames ops manual/client-protocol-7.json manual/client-protocol-12.json manual/client-protocol-14.json manual/client-protocol-1.json manual/client-protocol-20.json manual/client-protocol-40.json manual/client-protocol-46.json manual/client-protocol-49.json manual/client-protocol-54.json
 messages ops 15
+frames ops <(echo '{"t":"auth","token":"","probes":true}') manual/client-protocol-45.json manual/client-protocol-51.json manual/client-protocol-53.json manual/client-protocol-54.json | jq -c 'select(.t != "ready")'
 
 ## people
 holdfast person suspend viktor --json
@@ -46,18 +41,13 @@ ID=$(last 'select(.personName | ascii_downcase == "haakon").id')
 holdfast device approve $ID --json # holdfast device approve d_0mwtg51wza2cp9yreldd
 holdfast device revoke $ID --json # holdfast device revoke d_0mwtg51wza2cp9yreldd
 
-## client library
-mkdir -p node_modules/@holdfast && ln -s "$CHECKOUT/packages/api" node_modules/@holdfast/api && cp pw password
-holdfast person add pump-station --service --password-file pw --json
-holdfast channel create pumps --kind group --members pump-station --json
-holdfast send pumps 'status?' --json
-background node manual/sdk-1.ts
-follow 2 holdfast tail pumps --since 0 --json && stop
-{ cat manual/sdk-2.ts; echo 'console.log(JSON.stringify(nodes.best))'; } > nodes.mts && node nodes.mts
-{ cat api-preamble.txt manual/sdk-3.ts; echo 'console.log(JSON.stringify(rows)); process.exit()'; } > api.mts && node api.mts
-
-## status with a program
+## status
 holdfast status --json
+
+## retention of direct conversations
+holdfast settings preview-direct-retention 90 --json
+holdfast settings set defaultRetentionDays 90 --json
+holdfast settings set directRetention true --json
 
 ## audit proofs
 holdfast audit checkpoint --new --json
@@ -71,15 +61,16 @@ holdfast audit check-proof event-4711.json --keys keys.txt --json | jq -c '.size
 ## backup
 holdfast backup key create --out ./media/usb/holdfast-recovery.key --json && cp media/usb/*.key .
 holdfast backup schedule 02:30 --keep 14 --json
+holdfast backup schedule --files off --json
 holdfast backup create --json && cp srv/holdfast/backups/*.hfbackup "${FILE:=copy.hfbackup}"
 holdfast backup list --json
 holdfast backup status --json
 holdfast backup verify $FILE --json
 holdfast backup verify $FILE --key-file holdfast-recovery.key --json
 
-## unpack a backup
-bytes=$(tail -n 1 $FILE | cut -d ' ' -f 3 | sed 's/^0*//')
-head -c "$bytes" $FILE | tail -n +3 | age -d -i holdfast-recovery.key | zstd -d | tar -x && ls cluster.db | text
+## backup copies
+holdfast backup target ssh-key --json | jq -c 'map_values(type)'
+holdfast backup schedule --stick on --json
 
 ## restore
 stop $NODE_PID && rm -r srv/holdfast

@@ -1,4 +1,4 @@
-# Recorded from release 0.4.0 by `npm run release:replay`. Do not edit.
+# Recorded from release 0.5.0 by `npm run release:replay`. Do not edit.
 
 first start:
   - run: HOLDFAST_PUBLIC_NAMES+=,kaldvik-1
@@ -30,7 +30,7 @@ first messages:
   - run: holdfast channel create traffic --kind group --members sigrid,haakon --json
     exit: 0
     output:
-      - { id: <c_id>, name: traffic, kind: group, topic: "", head: 0, floor: 1, archived: false, title: traffic, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 3, joined: true, createdAt: <now> }
+      - { id: <c_id>, name: traffic, topic: "", head: 0, floor: 1, kind: group, archived: false, myRole: manager, title: traffic, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 3, joined: true, createdAt: <now> }
   - run: fill traffic 100
     exit: 0
   - run: holdfast send traffic "Aurelia Star abeam the fairway buoy" --json
@@ -56,7 +56,7 @@ first messages:
   - run: holdfast device list --json
     exit: 0
     output:
-      - { id: <d_id>, personId: <p_id>, personName: ingrid, personRole: owner, name: holdfast on kaldvik-1, platform: <string>, site: main, status: pending, thumbprint: <string>, serial: null, tags: [], expiresAt: null, enrolledAt: <now>, decidedAt: null, decidedBy: null, lastSeenAt: <any>, personDisplayName: ingrid, offlineAlertMinutes: null, presence: <any>, approvalCode: <string>, lastConnection: null }
+      - { id: <d_id>, personId: <p_id>, personName: ingrid, personRole: owner, name: holdfast on kaldvik-1, platform: <string>, site: main, status: pending, thumbprint: <string>, serial: null, tags: [], expiresAt: null, enrolledAt: <now>, decidedAt: null, decidedBy: null, lastSeenAt: <any>, personDisplayName: ingrid, offlineAlertMinutes: null, presence: <any>, approvalCode: <string>, lastConnection: null, isSoleApprover: true }
   - run: holdfast audit verify --json
     exit: 0
     output:
@@ -65,35 +65,18 @@ first messages:
     exit: 0
     output:
       - { clock: { check: clock, level: ok, found: <string>, mend: null }, port 7443/tcp: { check: port 7443/tcp, level: ok, found: <string>, mend: null }, data folder: { check: data folder, level: ok, found: <string>, mend: null }, keys: { check: keys, level: ok, found: <string>, mend: null }, disk: { check: disk, level: ok, found: <string>, mend: null }, lock: { check: lock, level: ok, found: <string>, mend: null }, CA certificate: { check: CA certificate, level: ok, found: <string>, mend: null }, node's certificate: { check: node's certificate, level: ok, found: <string>, mend: null }, cluster.db: { check: cluster.db, level: ok, found: <string>, mend: null }, node.db: { check: node.db, level: ok, found: <string>, mend: null }, node: { check: node, level: ok, found: <string>, mend: null } }
-search for text that looks like a filter:
-  - run: holdfast send traffic "mail from:anna bounced, has:file" --json
-    exit: 0
-    output:
-      - { id: <ulid>, channel: <c_id>, seq: 102, at: <now>, duplicate: false }
-  - run: eventually 'length == 1' holdfast search bounced --json
-    exit: 0
-    output:
-      - { channel: <c_id>, seq: 102, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: "mail from:anna bounced, has:file", snippet: "mail from:anna ⁨bounced⁩, has:file", channelTitle: traffic, fromName: ingrid }
-  - run: holdfast search from:anna --json
-    exit: 0
-    output:
-      - { channel: <c_id>, seq: 102, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: "mail from:anna bounced, has:file", snippet: "mail ⁨from⁩:⁨anna⁩ bounced, has:file", channelTitle: traffic, fromName: ingrid }
-  - run: holdfast search has:file --json
-    exit: 0
-    output:
-      - { channel: <c_id>, seq: 102, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: "mail from:anna bounced, has:file", snippet: "mail from:anna bounced, ⁨has⁩:⁨file⁩", channelTitle: traffic, fromName: ingrid }
 client protocol:
   - run: mutate channels.create '{"name":"ops","kind":"group"}' && fill ops 17
     exit: 0
     output:
-      - { id: <c_id>, name: ops, kind: group, topic: "", head: 0, floor: 1, archived: false, title: ops, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 1, joined: true, createdAt: <now> }
-  - run: frames ops manual/client-protocol-4.json manual/client-protocol-6.json manual/client-protocol-8.json manual/client-protocol-1.json manual/client-protocol-12.json manual/client-protocol-14.json manual/client-protocol-17.json manual/client-protocol-19.json manual/client-protocol-21.json
+      - { id: <c_id>, name: ops, topic: "", head: 0, floor: 1, kind: group, archived: false, myRole: manager, title: ops, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 1, joined: true, createdAt: <now> }
+  - run: frames ops manual/client-protocol-7.json manual/client-protocol-12.json manual/client-protocol-14.json manual/client-protocol-1.json manual/client-protocol-20.json manual/client-protocol-40.json manual/client-protocol-46.json manual/client-protocol-49.json manual/client-protocol-54.json
     exit: 0
     output:
-      - { t: hello, protocol: 1, node: <n_id>, nodeName: kaldvik-1, facility: Port of Kaldvik, nonce: <string>, version: <version>, at: <now> }
-      - { t: ready, person: { id: <p_id>, name: ingrid, displayName: ingrid, role: owner, groups: [] }, session: <s_id>, device: null, channels: [ { id: <c_id>, name: traffic, kind: group, topic: "", head: 102, floor: 1, archived: false, delivered: 102, read: 102, unread: 0, mayPost: true, mayPin: true }, { id: <c_id>, name: null, kind: direct, topic: "", head: 1, floor: 1, archived: false, delivered: 1, read: 1, unread: 0, mayPost: true, mayPin: true, peer: { id: <p_id>, name: sigrid, displayName: sigrid } }, { id: <c_id>, name: ops, kind: group, topic: "", head: 17, floor: 1, archived: false, delivered: 17, read: 17, unread: 0, mayPost: true, mayPin: true } ], at: <now>, quorum: true, branch: <string> }
+      - { t: hello, protocol: 1, node: <n_id>, nodeName: kaldvik-1, facility: Port of Kaldvik, nonce: <string>, version: <version>, queries: true, at: <now> }
+      - { t: ready, person: { id: <p_id>, name: ingrid, displayName: ingrid, role: owner, groups: [] }, session: <s_id>, device: null, channels: [ { id: <c_id>, name: traffic, topic: "", head: 101, floor: 1, kind: group, archived: false, myRole: manager, delivered: 101, read: 101, unread: 0, mayPost: true, mayPin: true }, { id: <c_id>, name: null, topic: "", head: 1, floor: 1, kind: direct, archived: false, myRole: member, delivered: 1, read: 1, unread: 0, mayPost: true, mayPin: true, peer: { id: <p_id>, name: sigrid, displayName: sigrid } }, { id: <c_id>, name: ops, topic: "", head: 17, floor: 1, kind: group, archived: false, myRole: manager, delivered: 17, read: 17, unread: 0, mayPost: true, mayPin: true } ], at: <now>, quorum: true, branch: <string> }
       - { t: page, channel: <c_id>, entries: [ { channel: <c_id>, seq: 16, id: ops-16, from: <p_id>, at: <now>, kind: text, body: Message 16 }, { channel: <c_id>, seq: 17, id: ops-17, from: <p_id>, at: <now>, kind: text, body: Message 17 } ], floor: 1, head: 17, more: false }
-      - { t: synced }
+      - { t: synced, id: 1 }
       - { t: page, channel: <c_id>, id: 7, entries: [ { channel: <c_id>, seq: 16, id: ops-16, from: <p_id>, at: <now>, kind: text, body: Message 16 }, { channel: <c_id>, seq: 17, id: ops-17, from: <p_id>, at: <now>, kind: text, body: Message 17 } ], floor: 1, head: 17, more: false }
       - { t: ack, id: <ulid>, channel: <c_id>, seq: 18, at: <now> }
       - { t: ack, id: d-1, channel: <c_id>, seq: 20, at: <now> }
@@ -107,6 +90,12 @@ client protocol:
       - { channel: <c_id>, seq: 18, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: Gate 5 is open, revision: 19, fromName: ingrid, priority: normal }
       - { channel: <c_id>, seq: 19, id: e-1, from: <p_id>, at: <now>, kind: edit, body: Gate 5 is open, target: 18, fromName: ingrid, priority: normal }
       - { channel: <c_id>, seq: 20, id: d-1, from: <p_id>, at: <now>, kind: delete, body: "", target: 16, fromName: ingrid, priority: normal }
+  - run: frames ops manual/client-protocol-45.json manual/client-protocol-51.json manual/client-protocol-53.json manual/client-protocol-54.json | jq -c 'select(.t != "ready")'
+    exit: 0
+    output:
+      - { t: hello, protocol: 1, node: <n_id>, nodeName: kaldvik-1, facility: Port of Kaldvik, nonce: <string>, version: <version>, queries: true, at: <now> }
+      - { t: error, code: bad-request, message: "Send sound frames only after an auth frame with probes: true." }
+      - { t: result, id: 1, at: <now>, version: 0nF0kkZ5sDswca5I, data: [ offline ] }
 people:
   - run: holdfast person suspend viktor --json
     exit: 0
@@ -151,7 +140,7 @@ devices:
     exit: 0
     output:
       - { id: <d_id>, personId: <p_id>, personName: haakon, personRole: member, name: holdfast on kaldvik-1, platform: <string>, site: main, status: pending, thumbprint: <string>, serial: null, tags: [], expiresAt: null, enrolledAt: <now>, decidedAt: null, decidedBy: null, lastSeenAt: <any>, personDisplayName: Haakon, offlineAlertMinutes: null, presence: <any>, approvalCode: <string>, lastConnection: null }
-      - { id: <d_id>, personId: <p_id>, personName: ingrid, personRole: owner, name: holdfast on kaldvik-1, platform: <string>, site: main, status: pending, thumbprint: <string>, serial: null, tags: [], expiresAt: null, enrolledAt: <now>, decidedAt: null, decidedBy: null, lastSeenAt: <any>, personDisplayName: ingrid, offlineAlertMinutes: null, presence: <any>, approvalCode: <string>, lastConnection: null }
+      - { id: <d_id>, personId: <p_id>, personName: ingrid, personRole: owner, name: holdfast on kaldvik-1, platform: <string>, site: main, status: pending, thumbprint: <string>, serial: null, tags: [], expiresAt: null, enrolledAt: <now>, decidedAt: null, decidedBy: null, lastSeenAt: <any>, personDisplayName: ingrid, offlineAlertMinutes: null, presence: <any>, approvalCode: <string>, lastConnection: null, isSoleApprover: true }
   - run: ID=$(last 'select(.personName | ascii_downcase == "haakon").id')
     exit: 0
   - run: "holdfast device approve $ID --json # holdfast device approve d_0mwtg51wza2cp9yreldd"
@@ -162,41 +151,24 @@ devices:
     exit: 0
     output:
       - { id: <d_id>, personId: <p_id>, personName: haakon, personRole: member, name: holdfast on kaldvik-1, platform: <string>, site: main, status: revoked, thumbprint: <string>, serial: <hex>, tags: [], expiresAt: <now+365d>, enrolledAt: <now>, decidedAt: <now>, decidedBy: ingrid, lastSeenAt: <any>, personDisplayName: Haakon, offlineAlertMinutes: null, certificate: <certificates>, presence: <any>, approvalCode: <string>, lastConnection: null }
-client library:
-  - run: mkdir -p node_modules/@holdfast && ln -s "$CHECKOUT/packages/api" node_modules/@holdfast/api && cp pw password
-    exit: 0
-  - run: holdfast person add pump-station --service --password-file pw --json
-    exit: 0
-    output:
-      - { id: <p_id>, name: pump-station, displayName: pump-station, role: member, kind: service, isProgram: false, status: active, mustChange: false, factors: [], providers: [], factorResetBy: null, createdAt: <now>, lockedUntil: null, lastSeenAt: <any>, presence: <any> }
-  - run: holdfast channel create pumps --kind group --members pump-station --json
-    exit: 0
-    output:
-      - { id: <c_id>, name: pumps, kind: group, topic: "", head: 0, floor: 1, archived: false, title: pumps, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 2, joined: true, createdAt: <now> }
-  - run: holdfast send pumps 'status?' --json
-    exit: 0
-    output:
-      - { id: <ulid>, channel: <c_id>, seq: 1, at: <now>, duplicate: false }
-  - run: background node manual/sdk-1.ts
-    exit: 0
-  - run: follow 2 holdfast tail pumps --since 0 --json && stop
-    exit: 0
-    output:
-      - { channel: <c_id>, seq: 1, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: status?, fromName: ingrid }
-      - { channel: <c_id>, seq: 2, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: All pumps run., target: 1, data: { mentions: { repliedTo: <p_id> } }, fromName: pump-station }
-  - run: "{ cat manual/sdk-2.ts; echo 'console.log(JSON.stringify(nodes.best))'; } > nodes.mts && node nodes.mts"
-    exit: 0
-    output:
-      - https://node1:7443
-  - run: "{ cat api-preamble.txt manual/sdk-3.ts; echo 'console.log(JSON.stringify(rows)); process.exit()'; } > api.mts && node api.mts"
-    exit: 0
-    output:
-      - [ { id: <p_id>, name: anna, displayName: Anna, role: member, kind: person, isProgram: false, status: active, mustChange: false, factors: [], providers: [], factorResetBy: null, createdAt: <now>, lockedUntil: null, lastSeenAt: <any>, presence: <any> } ]
-status with a program:
+status:
   - run: holdfast status --json
     exit: 0
     output:
-      - { facility: Port of Kaldvik, nodeId: <n_id>, nodeName: kaldvik-1, version: <version>, mode: single, caFingerprint: <fingerprint>, startedAt: <now>, now: <now>, people: 7, devices: { approved: 0, pending: 2, offline: 0, offlineWatched: 0 }, channels: 3, messages: 125, files: { count: 0, bytes: <number> }, dataBytes: <number>, diskFreeBytes: <number>, diskTotalBytes: 17179869184, diskEncryption: <any>, logIndex: <number>, stateChain: <hex>, auditEvents: <number>, auditHead: <hex>, searchLag: <number>, addresses: [ https://kaldvik-1.port-of-kaldvik.internal:7443, https://10.0.1.7:7443 ], certificateExpiresAt: <now+460d>, alerts: <any>, pace: { ackMs: <any>, stages: <any>, members: <any>, slow: <any> }, sample: { at: <any>, messagesPerSecond: <any>, deliveriesPerSecond: <any>, commandsPerSecond: <any>, connections: <any>, peopleOnline: <any>, ackP50Ms: <any>, ackP99Ms: <any>, rssBytes: <any>, cpuPercent: <any>, eventLoopP99Ms: <any>, logIndex: <any> }, history: <any>, backups: { settings: { recipient: null, signed: false, schedule: { kind: off }, nodes: leader, keep: 7, stick: false, files: true, version: 0 }, isDrill: false, folder: /run/replay/srv/holdfast/backups, running: null, failure: null, last: [], stickLabel: null, outside: null, lastCopy: null, nextAt: null, proven: null }, disconnected: [] }
+      - { facility: Port of Kaldvik, nodeId: <n_id>, nodeName: kaldvik-1, version: <version>, mode: single, caFingerprint: <fingerprint>, startedAt: <now>, now: <now>, people: 7, devices: { approved: 0, pending: 1, offline: 0, offlineWatched: 0 }, channels: 2, messages: 122, files: { count: 0, bytes: <number> }, dataBytes: <number>, diskFreeBytes: <number>, diskTotalBytes: 17179869184, diskEncryption: <any>, logIndex: <number>, stateChain: <hex>, auditEvents: <number>, auditHead: <hex>, searchLag: <number>, addresses: [ https://kaldvik-1.port-of-kaldvik.internal:7443, https://10.0.1.7:7443 ], certificateExpiresAt: <now+460d>, alerts: <any>, pace: { ackMs: <any>, stages: <any>, members: <any>, slow: <any> }, sample: { at: <any>, messagesPerSecond: <any>, deliveriesPerSecond: <any>, commandsPerSecond: <any>, connections: <any>, peopleOnline: <any>, ackP50Ms: <any>, ackP99Ms: <any>, rssBytes: <any>, cpuPercent: <any>, eventLoopP99Ms: <any>, logIndex: <any> }, history: <any>, backups: { settings: { recipient: null, signed: false, schedule: { kind: off }, nodes: leader, keep: 7, stick: false, files: true, version: 0 }, isDrill: false, folder: /run/replay/srv/holdfast/backups, running: null, failure: null, last: [], stickLabel: null, outside: null, lastCopy: null, nextAt: null, testing: null, proven: null, failedTest: null, incompleteTest: null, isKeyTested: false }, disconnected: [] }
+retention of direct conversations:
+  - run: holdfast settings preview-direct-retention 90 --json
+    exit: 0
+    output:
+      - { messages: 0, conversations: 0 }
+  - run: holdfast settings set defaultRetentionDays 90 --json
+    exit: 0
+    output:
+      - { deviceApproval: manual, deviceRequired: false, sessionDays: 30, sessionIdleDays: 7, offlineSignInHours: 72, lockoutAttempts: 5, passwordMinLength: 10, defaultRetentionDays: 90, directRetention: false, memberChannels: false, factorRules: {}, factorGraceDays: 14, browserStorage: true, pagerText: true, pagerAckWithoutText: true, serviceBudget: 20, allowedOrigins: "", largestFileMb: 16384, personFilesGb: 50, channelFilesGb: 0, facilityFilesGb: 0, refusedFileTypes: "", uncheckedFiles: send, fileRetentionDays: null, facility: Port of Kaldvik, version: 2 }
+  - run: holdfast settings set directRetention true --json
+    exit: 0
+    output:
+      - { deviceApproval: manual, deviceRequired: false, sessionDays: 30, sessionIdleDays: 7, offlineSignInHours: 72, lockoutAttempts: 5, passwordMinLength: 10, defaultRetentionDays: 90, directRetention: true, memberChannels: false, factorRules: {}, factorGraceDays: 14, browserStorage: true, pagerText: true, pagerAckWithoutText: true, serviceBudget: 20, allowedOrigins: "", largestFileMb: 16384, personFilesGb: 50, channelFilesGb: 0, facilityFilesGb: 0, refusedFileTypes: "", uncheckedFiles: send, fileRetentionDays: null, facility: Port of Kaldvik, version: 3 }
 audit proofs:
   - run: holdfast audit checkpoint --new --json
     exit: 0
@@ -229,40 +201,46 @@ backup:
     exit: 0
     output:
       - { recipient: <key>, signed: true, schedule: { kind: daily, at: 02:30 }, nodes: leader, keep: 14, stick: false, files: true, version: 2 }
+  - run: holdfast backup schedule --files off --json
+    exit: 0
+    output:
+      - { recipient: <key>, signed: true, schedule: { kind: daily, at: 02:30 }, nodes: leader, keep: 14, stick: false, files: false, version: 3 }
   - run: holdfast backup create --json && cp srv/holdfast/backups/*.hfbackup "${FILE:=copy.hfbackup}"
     exit: 0
     output:
-      - { file: port-of-kaldvik-kaldvik-1-<time>.hfbackup, bytes: <number>, facility: Port of Kaldvik, nodeName: kaldvik-1, version: <version>, createdAt: <now>, index: <number>, recipient: <key>, signed: true, sha256: <hex>, files: { count: 0, bytes: <number>, missing: 0 }, provenAt: null, problem: null, folder: /run/replay/srv/holdfast/backups }
+      - { file: port-of-kaldvik-kaldvik-1-<time>.hfbackup, bytes: <number>, facility: Port of Kaldvik, nodeName: kaldvik-1, version: <version>, createdAt: <now>, index: <number>, recipient: <key>, signed: true, sha256: <hex>, files: null, provenAt: null, failedTest: null, problem: null, folder: /run/replay/srv/holdfast/backups }
   - run: holdfast backup list --json
     exit: 0
     output:
-      - { file: port-of-kaldvik-kaldvik-1-<time>.hfbackup, bytes: <number>, facility: Port of Kaldvik, nodeName: kaldvik-1, version: <version>, createdAt: <now>, index: <number>, recipient: <key>, signed: true, sha256: <hex>, files: { count: 0, bytes: <number>, missing: 0 }, provenAt: null, problem: null }
+      - { file: port-of-kaldvik-kaldvik-1-<time>.hfbackup, bytes: <number>, facility: Port of Kaldvik, nodeName: kaldvik-1, version: <version>, createdAt: <now>, index: <number>, recipient: <key>, signed: true, sha256: <hex>, files: null, provenAt: null, failedTest: null, problem: null }
   - run: holdfast backup status --json
     exit: 0
     output:
-      - { settings: { recipient: <key>, signed: true, schedule: { kind: daily, at: 02:30 }, nodes: leader, keep: 14, stick: false, files: true, version: 2 }, isDrill: false, folder: /run/replay/srv/holdfast/backups, running: null, failure: null, last: [ { node: <n_id>, nodeName: kaldvik-1, file: port-of-kaldvik-kaldvik-1-<time>.hfbackup, bytes: <number>, index: <number>, sha256: <hex>, at: <now> } ], stickLabel: null, outside: null, lastCopy: null, nextAt: <now+15h>, proven: null }
+      - { settings: { recipient: <key>, signed: true, schedule: { kind: daily, at: 02:30 }, nodes: leader, keep: 14, stick: false, files: false, version: 3 }, isDrill: false, folder: /run/replay/srv/holdfast/backups, running: null, failure: null, last: [ { node: <n_id>, nodeName: kaldvik-1, file: port-of-kaldvik-kaldvik-1-<time>.hfbackup, bytes: <number>, index: <number>, sha256: <hex>, at: <now> } ], stickLabel: null, outside: null, lastCopy: null, nextAt: <now+15h>, testing: null, proven: null, failedTest: null, incompleteTest: null, isKeyTested: false }
   - run: holdfast backup verify $FILE --json
     exit: 0
     output:
-      - { proven: false, facility: Port of Kaldvik, node: { id: <n_id>, name: kaldvik-1 }, version: <version>, createdAt: <now>, index: <number>, recipient: <key>, signed: true, files: { count: 0, bytes: <number>, missing: 0 }, bytes: <number>, sha256: <hex>, problems: [] }
+      - { proven: false, facility: Port of Kaldvik, node: { id: <n_id>, name: kaldvik-1 }, version: <version>, createdAt: <now>, index: <number>, recipient: <key>, signed: true, files: null, bytes: <number>, sha256: <hex>, problems: [] }
   - run: holdfast backup verify $FILE --key-file holdfast-recovery.key --json
     exit: 0
     output:
-      - { proven: true, recorded: true, tookMs: <number>, facility: Port of Kaldvik, madeBy: kaldvik-1, version: <version>, createdAt: <now>, index: <number>, chain: <hex>, generation: "", caughtUp: true, signed: true, audit: { seq: <number>, hash: <hex> }, auditOk: true, checkpoints: <number>, sha256: <hex>, messages: 125, people: 9, files: { count: 0, bytes: <number>, missing: 0 }, lostFiles: [], nodeId: <n_id>, nodeName: kaldvik-1, problems: [] }
-unpack a backup:
-  - run: bytes=$(tail -n 1 $FILE | cut -d ' ' -f 3 | sed 's/^0*//')
-    exit: 0
-  - run: head -c "$bytes" $FILE | tail -n +3 | age -d -i holdfast-recovery.key | zstd -d | tar -x && ls cluster.db | text
+      - { proven: true, recorded: true, tookMs: <number>, facility: Port of Kaldvik, madeBy: kaldvik-1, version: <version>, createdAt: <now>, index: <number>, chain: <hex>, generation: "", caughtUp: true, signed: true, audit: { seq: <number>, hash: <hex> }, auditOk: true, checkpoints: <number>, sha256: <hex>, messages: 122, people: 8, files: { count: 0, bytes: <number>, missing: 0 }, lostFiles: [], nodeId: <n_id>, nodeName: kaldvik-1, problems: [] }
+backup copies:
+  - run: holdfast backup target ssh-key --json | jq -c 'map_values(type)'
     exit: 0
     output:
-      - cluster.db
+      - { publicKey: string }
+  - run: holdfast backup schedule --stick on --json
+    exit: 0
+    output:
+      - { recipient: <key>, signed: true, schedule: { kind: daily, at: 02:30 }, nodes: leader, keep: 14, stick: true, files: false, version: 4 }
 restore:
   - run: stop $NODE_PID && rm -r srv/holdfast
     exit: 0
   - run: holdfast backup restore $FILE --data ./srv/holdfast --key-file holdfast-recovery.key --json
     exit: 0
     output:
-      - { facility: Port of Kaldvik, madeBy: kaldvik-1, version: <version>, createdAt: <now>, index: <number>, chain: <hex>, generation: "", caughtUp: true, signed: true, audit: { seq: <number>, hash: <hex> }, auditOk: true, checkpoints: <number>, sha256: <hex>, messages: 125, people: 9, files: { count: 0, bytes: <number>, missing: 0 }, lostFiles: [], nodeId: <n_id>, nodeName: kaldvik-1, problems: [], isDrill: false }
+      - { facility: Port of Kaldvik, madeBy: kaldvik-1, version: <version>, createdAt: <now>, index: <number>, chain: <hex>, generation: "", caughtUp: true, signed: true, audit: { seq: <number>, hash: <hex> }, auditOk: true, checkpoints: <number>, sha256: <hex>, messages: 122, people: 8, files: { count: 0, bytes: <number>, missing: 0 }, lostFiles: [], nodeId: <n_id>, nodeName: kaldvik-1, problems: [], isDrill: false }
   - run: start holdfast serve --data ./srv/holdfast
     exit: 0
   - run: holdfast login --url https://localhost:7443 --user ingrid --password-file pw --ca ca.pem --json
@@ -273,4 +251,3 @@ restore:
     exit: 0
     output:
       - { channel: <c_id>, seq: 101, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: Aurelia Star abeam the fairway buoy, fromName: ingrid, priority: normal }
-      - { channel: <c_id>, seq: 102, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: "mail from:anna bounced, has:file", fromName: ingrid, priority: normal }

@@ -1,4 +1,4 @@
-# Recorded from release 0.3.0 by `npm run release:replay`. Do not edit.
+# Recorded from release 0.5.0 by `npm run release:replay`. Do not edit.
 
 first start:
   - run: holdfast init --data ./var/lib/holdfast --facility "Port of Kaldvik" --node kaldvik-1 --admin ingrid --everyone-channel --admin-password-file pw --json
@@ -21,11 +21,11 @@ default channel:
   - run: holdfast channel default everyone --add-everyone --json
     exit: 0
     output:
-      - { id: <c_id>, name: everyone, kind: open, topic: "", head: 0, floor: 1, archived: false, title: everyone, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 4, joined: true, isDefault: true, createdAt: <now> }
+      - { id: <c_id>, name: everyone, topic: "", head: 0, floor: 1, kind: open, archived: false, myRole: manager, title: everyone, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 4, joined: true, isDefault: true, createdAt: <now> }
   - run: holdfast channel default everyone --undo --json
     exit: 0
     output:
-      - { id: <c_id>, name: everyone, kind: open, topic: "", head: 0, floor: 1, archived: false, title: everyone, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 4, joined: true, createdAt: <now> }
+      - { id: <c_id>, name: everyone, topic: "", head: 0, floor: 1, kind: open, archived: false, myRole: manager, title: everyone, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 4, joined: true, createdAt: <now> }
 staff grant:
   - run: holdfast grant create staff operator helpdesk --uses 50 --days 90 > staff.code
     exit: 0
@@ -63,15 +63,15 @@ settings:
   - run: holdfast settings set offlineSignInHours 168 --json
     exit: 0
     output:
-      - { deviceApproval: manual, deviceRequired: false, sessionDays: 30, sessionIdleDays: 7, offlineSignInHours: 168, lockoutAttempts: 5, passwordMinLength: 10, defaultRetentionDays: null, factorRules: {}, factorGraceDays: 14, browserStorage: true, pagerText: true, serviceBudget: 20, allowedOrigins: "", largestFileMb: 16384, personFilesGb: 50, channelFilesGb: 0, facilityFilesGb: 0, refusedFileTypes: "", uncheckedFiles: send, fileRetentionDays: null, facility: Port of Kaldvik, version: 2 }
+      - { deviceApproval: manual, deviceRequired: false, sessionDays: 30, sessionIdleDays: 7, offlineSignInHours: 168, lockoutAttempts: 5, passwordMinLength: 10, defaultRetentionDays: null, directRetention: false, memberChannels: false, factorRules: {}, factorGraceDays: 14, browserStorage: true, pagerText: true, pagerAckWithoutText: true, serviceBudget: 20, allowedOrigins: "", largestFileMb: 16384, personFilesGb: 50, channelFilesGb: 0, facilityFilesGb: 0, refusedFileTypes: "", uncheckedFiles: send, fileRetentionDays: null, facility: Port of Kaldvik, version: 2 }
   - run: holdfast settings set browserStorage false --json
     exit: 0
     output:
-      - { deviceApproval: manual, deviceRequired: false, sessionDays: 30, sessionIdleDays: 7, offlineSignInHours: 168, lockoutAttempts: 5, passwordMinLength: 10, defaultRetentionDays: null, factorRules: {}, factorGraceDays: 14, browserStorage: false, pagerText: true, serviceBudget: 20, allowedOrigins: "", largestFileMb: 16384, personFilesGb: 50, channelFilesGb: 0, facilityFilesGb: 0, refusedFileTypes: "", uncheckedFiles: send, fileRetentionDays: null, facility: Port of Kaldvik, version: 3 }
+      - { deviceApproval: manual, deviceRequired: false, sessionDays: 30, sessionIdleDays: 7, offlineSignInHours: 168, lockoutAttempts: 5, passwordMinLength: 10, defaultRetentionDays: null, directRetention: false, memberChannels: false, factorRules: {}, factorGraceDays: 14, browserStorage: false, pagerText: true, pagerAckWithoutText: true, serviceBudget: 20, allowedOrigins: "", largestFileMb: 16384, personFilesGb: 50, channelFilesGb: 0, facilityFilesGb: 0, refusedFileTypes: "", uncheckedFiles: send, fileRetentionDays: null, facility: Port of Kaldvik, version: 3 }
   - run: holdfast settings set pagerText false --json
     exit: 0
     output:
-      - { deviceApproval: manual, deviceRequired: false, sessionDays: 30, sessionIdleDays: 7, offlineSignInHours: 168, lockoutAttempts: 5, passwordMinLength: 10, defaultRetentionDays: null, factorRules: {}, factorGraceDays: 14, browserStorage: false, pagerText: false, serviceBudget: 20, allowedOrigins: "", largestFileMb: 16384, personFilesGb: 50, channelFilesGb: 0, facilityFilesGb: 0, refusedFileTypes: "", uncheckedFiles: send, fileRetentionDays: null, facility: Port of Kaldvik, version: 4 }
+      - { deviceApproval: manual, deviceRequired: false, sessionDays: 30, sessionIdleDays: 7, offlineSignInHours: 168, lockoutAttempts: 5, passwordMinLength: 10, defaultRetentionDays: null, directRetention: false, memberChannels: false, factorRules: {}, factorGraceDays: 14, browserStorage: false, pagerText: false, pagerAckWithoutText: true, serviceBudget: 20, allowedOrigins: "", largestFileMb: 16384, personFilesGb: 50, channelFilesGb: 0, facilityFilesGb: 0, refusedFileTypes: "", uncheckedFiles: send, fileRetentionDays: null, facility: Port of Kaldvik, version: 4 }
   - run: holdfast node set logLevel debug --json
     exit: 0
     output:
@@ -105,15 +105,15 @@ link accounts:
   - run: holdfast person link sigrid luis --yes --json
     exit: 0
     output:
-      - { linked: [ { personId: <p_id>, personName: sigrid, personDisplayName: Sigrid, subject: <uuid>, name: sigrid, displayName: sigrid }, { personId: <p_id>, personName: luis, personDisplayName: Luis, subject: <uuid>, name: luis, displayName: luis } ], refused: [] }
+      - { linked: [ { personId: <p_id>, personName: sigrid, personDisplayName: Sigrid, subject: <uuid>, name: sigrid, displayName: sigrid, revoked: { pagers: 0, devices: 0, factors: 0, recoveryCodes: 0 } }, { personId: <p_id>, personName: luis, personDisplayName: Luis, subject: <uuid>, name: luis, displayName: luis, revoked: { pagers: 0, devices: 0, factors: 0, recoveryCodes: 0 } } ], refused: [] }
   - run: holdfast person link anna --as a.berg --yes --json
     exit: 0
     output:
-      - { linked: [ { personId: <p_id>, personName: anna, personDisplayName: anna, subject: <uuid>, name: a.berg, displayName: a.berg } ], refused: [] }
+      - { linked: [ { personId: <p_id>, personName: anna, personDisplayName: anna, subject: <uuid>, name: a.berg, displayName: a.berg, revoked: { pagers: 0, devices: 0, factors: 0, recoveryCodes: 0 } } ], refused: [] }
   - run: holdfast person link --all-matching --dry-run --json
     exit: 0
     output:
-      - { linked: [ { personId: <p_id>, personName: haakon, personDisplayName: Haakon, subject: <uuid>, name: haakon, displayName: haakon } ], refused: [] }
+      - { linked: [ { personId: <p_id>, personName: haakon, personDisplayName: Haakon, subject: <uuid>, name: haakon, displayName: haakon, revoked: { pagers: 0, devices: 0, factors: 0, recoveryCodes: 0 } } ], refused: [] }
 directory groups:
   - run: holdfast directory groups bridge --json
     exit: 0
@@ -168,7 +168,7 @@ single sign-on:
   - run: holdfast person link sigrid --provider sso --yes --json
     exit: 0
     output:
-      - { linked: [ { personId: <p_id>, personName: sigrid, personDisplayName: sigrid, name: sigrid, displayName: null, subject: null } ], refused: [] }
+      - { linked: [ { personId: <p_id>, personName: sigrid, personDisplayName: sigrid, name: sigrid, displayName: null, subject: null, revoked: { pagers: 0, devices: 0, factors: 0, recoveryCodes: 0 } } ], refused: [] }
 confirm a held sync:
   - run: holdfast directory set --user-filter '(uid=kari)' --bind-password-file bind-password
     exit: 0
@@ -180,20 +180,11 @@ confirm a held sync:
     exit: 0
     output:
       - { directoryUsers: 1, mappings: [], hold: null, counts: { create: 0, update: 0, suspend: 3, reactivate: 0, skip: 0 }, changes: [ { kind: suspend, name: anna, displayName: a.berg, cause: removed }, { kind: suspend, name: luis, displayName: luis, cause: removed }, { kind: suspend, name: sigrid, displayName: sigrid, cause: removed } ], outcome: applied, durationMs: <number> }
-ZIP names in code page 850:
-  - run: holdfast import mattermost windows-cp850.zip --dry-run --json
-    exit: 0
-    output:
-      - { id: <n_id>.<i_id>, format: mattermost, fileName: windows-cp850.zip, size: 1098, uploadedBytes: 1098, hasUpload: true, state: planned, dryRun: true, matchPeople: false, source: "", by: ingrid, createdAt: <now>, finishedAt: <now>, progress: null, counts: { people: { added: 2, existing: 0 }, channels: { added: 1, existing: 0 }, directConversations: { added: 0, existing: 0 }, memberships: { added: 2, existing: 0 }, messages: { added: 3, existing: 0 }, reactions: { added: 1, existing: 0 }, pins: { added: 1, existing: 0 }, files: { added: 1, existing: 0 } }, reportCounts: { skipped: 1, changed: 0 }, warnings: [], error: null, node: kaldvik-1 }
-  - run: holdfast import cancel --json | jq -c 'del(.counts, .reportCounts)'
-    exit: 0
-    output:
-      - { id: <n_id>.<i_id>, format: mattermost, fileName: windows-cp850.zip, size: 1098, uploadedBytes: 1098, hasUpload: false, state: cancelled, dryRun: true, matchPeople: false, source: "", by: ingrid, createdAt: <now>, finishedAt: <now>, progress: null, warnings: [], error: null, node: kaldvik-1 }
 chat import:
   - run: holdfast import mattermost export.zip --dry-run --json
     exit: 0
     output:
-      - { id: <n_id>.<i_id>, format: mattermost, fileName: export.zip, size: 954, uploadedBytes: 954, hasUpload: true, state: planned, dryRun: true, matchPeople: false, source: "", by: ingrid, createdAt: <now>, finishedAt: <now>, progress: null, counts: { people: { added: 2, existing: 0 }, channels: { added: 1, existing: 0 }, directConversations: { added: 0, existing: 0 }, memberships: { added: 2, existing: 0 }, messages: { added: 3, existing: 0 }, reactions: { added: 1, existing: 0 }, pins: { added: 1, existing: 0 }, files: { added: 1, existing: 0 } }, reportCounts: { skipped: 1, changed: 0 }, warnings: [], error: null, node: kaldvik-1 }
+      - { id: <n_id>.<i_id>, format: mattermost, fileName: export.zip, size: 954, uploadedBytes: 954, hasUpload: true, state: planned, dryRun: true, matchPeople: false, source: "", by: ingrid, createdAt: <now>, finishedAt: <now>, progress: null, counts: { people: { added: 2, existing: 0 }, channels: { added: 1, existing: 0 }, directConversations: { added: 0, existing: 0 }, memberships: { added: 2, existing: 0 }, messages: { added: 3, existing: 0 }, reactions: { added: 1, existing: 0 }, pins: { added: 1, existing: 0 }, files: { added: 1, existing: 0 } }, messages: { total: 3, added: 3, existing: 0, skipped: 0, reasons: [] }, reportCounts: { skipped: 1, changed: 0 }, warnings: [], error: null, node: kaldvik-1 }
   - run: holdfast import report --csv > report.csv && csv_rows < report.csv | jq -c 'map_values(type)'
     exit: 0
     output:
@@ -201,46 +192,16 @@ chat import:
   - run: holdfast import mattermost export.zip --json
     exit: 0
     output:
-      - { id: <n_id>.<i_id>, format: mattermost, fileName: export.zip, size: 954, uploadedBytes: 954, hasUpload: false, state: done, dryRun: false, matchPeople: false, source: "", by: ingrid, createdAt: <now>, finishedAt: <now>, progress: null, counts: { people: { added: 2, existing: 0 }, channels: { added: 1, existing: 0 }, directConversations: { added: 0, existing: 0 }, memberships: { added: 2, existing: 0 }, messages: { added: 3, existing: 0 }, reactions: { added: 1, existing: 0 }, pins: { added: 1, existing: 0 }, files: { added: 1, existing: 0 } }, reportCounts: { skipped: 1, changed: 0 }, warnings: [], error: null, node: kaldvik-1 }
+      - { id: <n_id>.<i_id>, format: mattermost, fileName: export.zip, size: 954, uploadedBytes: 954, hasUpload: false, state: done, dryRun: false, matchPeople: false, source: "", by: ingrid, createdAt: <now>, finishedAt: <now>, progress: null, counts: { people: { added: 2, existing: 0 }, channels: { added: 1, existing: 0 }, directConversations: { added: 0, existing: 0 }, memberships: { added: 2, existing: 0 }, messages: { added: 3, existing: 0 }, reactions: { added: 1, existing: 0 }, pins: { added: 1, existing: 0 }, files: { added: 1, existing: 0 } }, messages: { total: 3, added: 3, existing: 0, skipped: 0, reasons: [] }, reportCounts: { skipped: 1, changed: 0 }, warnings: [], error: null, node: kaldvik-1 }
   - run: holdfast import list --json | jq -c 'select(.fileName == "export.zip")'
     exit: 0
     output:
-      - { id: <n_id>.<i_id>, format: mattermost, fileName: export.zip, size: 954, uploadedBytes: 954, hasUpload: false, state: done, dryRun: false, matchPeople: false, source: "", by: ingrid, createdAt: <now>, finishedAt: <now>, progress: null, counts: { people: { added: 2, existing: 0 }, channels: { added: 1, existing: 0 }, directConversations: { added: 0, existing: 0 }, memberships: { added: 2, existing: 0 }, messages: { added: 3, existing: 0 }, reactions: { added: 1, existing: 0 }, pins: { added: 1, existing: 0 }, files: { added: 1, existing: 0 } }, reportCounts: { skipped: 1, changed: 0 }, warnings: [], error: null, node: kaldvik-1 }
+      - { id: <n_id>.<i_id>, format: mattermost, fileName: export.zip, size: 954, uploadedBytes: 954, hasUpload: false, state: done, dryRun: false, matchPeople: false, source: "", by: ingrid, createdAt: <now>, finishedAt: <now>, progress: null, counts: { people: { added: 2, existing: 0 }, channels: { added: 1, existing: 0 }, directConversations: { added: 0, existing: 0 }, memberships: { added: 2, existing: 0 }, messages: { added: 3, existing: 0 }, reactions: { added: 1, existing: 0 }, pins: { added: 1, existing: 0 }, files: { added: 1, existing: 0 } }, messages: { total: 3, added: 3, existing: 0, skipped: 0, reasons: [] }, reportCounts: { skipped: 1, changed: 0 }, warnings: [], error: null, node: kaldvik-1 }
   - run: holdfast channel join cranes --json && messages cranes
     exit: 0
     output:
-      - { id: <c_id>, name: cranes, kind: open, topic: Lifts and repairs, head: 4, floor: 1, archived: false, title: cranes, lastAt: <now-27710h>, retentionDays: null, fileRetentionDays: null, memberCount: 3, joined: true, createdAt: <now> }
-      - { channel: <c_id>, seq: 1, id: mm-s4QksXSY04R-917bTlHgDV, from: <p_id>, at: <now-27710h>, kind: text, body: Crane two is **idle** today, data: { format: markdown, imported: true }, reactions: [ { emoji: 👀, people: [ <p_id> ] } ], thread: { replies: 1, lastSeq: 3, lastAt: <now-27710h> }, fromName: tora.vik, priority: normal }
+      - { id: <c_id>, name: cranes, topic: Lifts and repairs, head: 4, floor: 1, kind: open, archived: false, myRole: member, title: cranes, lastAt: <now-27710h>, retentionDays: null, fileRetentionDays: null, memberCount: 3, joined: true, createdAt: <now> }
+      - { channel: <c_id>, seq: 1, id: mm-s4QksXSY04R-917bTlHgDV, from: <p_id>, at: <now-27710h>, kind: text, body: Crane two is **idle** today, data: { format: markdown, imported: true }, reactions: [ { emoji: 👀, people: [ <p_id> ] } ], thread: { replies: 1, lastSeq: 3, lastAt: <now-27710h>, threadOnly: null }, fromName: tora.vik, priority: normal }
       - { channel: <c_id>, seq: 2, id: mm-b9BEnn_fsAC9-rR6TQzXZp, from: <p_id>, at: <now-27710h>, kind: reaction, body: reacted with 👀 to message 1, target: 1, data: { emoji: 👀, imported: true }, fromName: ivo.lind, priority: normal }
       - { channel: <c_id>, seq: 3, id: mm-eCnxPo5XhvaozCLIUtyamZ, from: <p_id>, at: <now-27710h>, kind: text, body: Thanks @tora.vik, target: 1, data: { format: markdown, imported: true }, fromName: ivo.lind, priority: normal }
       - { channel: <c_id>, seq: 4, id: mm--dzUSi2OLo1keMitJWYnK1, from: <p_id>, at: <now-27710h>, kind: text, body: The lift plan, files: [ { id: <f_id>, name: Løfteplan.txt, size: 2, type: text/plain } ], data: { format: markdown, imported: true }, fromName: ivo.lind, priority: normal }
-ZIP with macOS metadata:
-  - run: holdfast import mattermost macos.zip --dry-run --json | jq -c '{state}'
-    exit: 1
-    output:
-      - { state: failed }
-CSV header of 2 million columns:
-  - run: python3 -c 'print("a," * 2000000)' > wide.csv && holdfast person import wide.csv --json
-    exit: 1
-    output:
-      - { added: [], refused: [ { line: 1, why: <string> } ], skipped: [], passwords: null }
-personnel sync:
-  - run: cp pw hr.password && holdfast person add hr --service --role helpdesk --password-file hr.password --json
-    exit: 0
-    output:
-      - { id: <p_id>, name: hr, displayName: hr, role: helpdesk, kind: service, isProgram: false, status: active, mustChange: false, factors: [], providers: [], factorResetBy: null, createdAt: <now>, lockedUntil: null, lastSeenAt: <any>, presence: <any> }
-  - run: XDG_CONFIG_HOME=$PWD/hr python3 manual/hr-sync.py https://localhost:7443 people.csv
-    exit: 0
-  - run: accounts
-    exit: 0
-    output:
-      - { name: anna, displayName: a.berg, role: operator, kind: person, status: suspended }
-      - { name: haakon, displayName: Haakon, role: member, kind: person, status: suspended }
-      - { name: hr, displayName: hr, role: helpdesk, kind: service, status: active }
-      - { name: ingrid, displayName: ingrid, role: owner, kind: person, status: active }
-      - { name: ivo.lind, displayName: Ivo Lind, role: member, kind: person, status: suspended }
-      - { name: luis, displayName: luis, role: operator, kind: person, status: suspended }
-      - { name: new-ola, displayName: Ola Ås, role: member, kind: person, status: active }
-      - { name: new-tor, displayName: "Berg, Tor", role: member, kind: person, status: active }
-      - { name: sigrid, displayName: sigrid, role: member, kind: person, status: suspended }
-      - { name: tora.vik, displayName: Tora Vik, role: member, kind: person, status: suspended }

@@ -3,7 +3,7 @@ facility --syslog-port 5514 && people anna ann bo haakon && servers
 holdfast login --url https://localhost:7443 --user anna --password-file pw --ca ca.pem --no-device --profile anna --json
 
 ## people file
-cp manual/people-and-devices-3.csv people.csv
+cp manual/import-people-2.csv people.csv
 holdfast person import people.csv --dry-run --json && accounts sigrid
 holdfast person import people.csv --json && accounts sigrid
 
@@ -34,7 +34,7 @@ holdfast send @ann,@bo "Gate 3 at 14:00?" --json
 follow 1 holdfast tail @ann,@bo --json
 
 ## client protocol
-frames ops manual/client-protocol-20.json manual/client-protocol-21.json manual/client-protocol-22.json manual/client-protocol-23.json manual/client-protocol-24.json manual/client-protocol-25.json | jq -c 'select(.t != "ready")'
+frames ops manual/client-protocol-21.json manual/client-protocol-22.json manual/client-protocol-23.json manual/client-protocol-24.json manual/client-protocol-25.json manual/client-protocol-35.json | jq -c 'select(.t != "ready")'
 messages ops 17
 holdfast alarms ops --all --json
 
@@ -60,21 +60,18 @@ curl --cacert ca.pem -H "Authorization: Bearer $TOKEN" -H 'Title: Backup failed'
 eventually 'length == 1' cat pushed.jsonl | jq -c 'del(.headers["content-length"])'
 cp site-ca.pem new-ca.pem && holdfast webhook trust alarms-push --ca-file new-ca.pem --json
 
-## ntfy topic of 65 characters
-curl -H "Authorization: Bearer $TOKEN" -d 'Disk 2 is full' https://$NODE:7443/$(printf 'a%.0s' {1..65})
-
 ## tokens
 holdfast token create wall-2 --channels alarms --can read > /dev/null
 holdfast token rotate wall-2 --overlap 7d --json
 holdfast token revoke wall-2 --json
 
 ## SDK examples
-curl https://node1:7443/sdk/holdfast-client-$VERSION.js
-npm install --cafile ca.pem https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz > /dev/null && integrity https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz
+command curl --cacert ca.pem -O https://$NODE:7443/sdk/holdfast-client.tgz
+npm install ./holdfast-client.tgz > /dev/null
 holdfast token create bot --channels alarms --can read,post --json | jq -er .token > token
-{ cat manual/sdk-2.ts manual/sdk-3.ts manual/sdk-4.ts; echo 'console.log(JSON.stringify(waiting)); process.exit()'; } > sdk.mts && node sdk.mts | jq -c 'map(del(.site))'
-curl https://node1:7443/sdk/holdfast.py && cp body manual/holdfast.py && background python3 manual/sdk-6.python
-follow 6 holdfast tail alarms --since 4 --json && stop
+{ cat manual/sdk-2.ts manual/sdk-3.ts <(echo {) manual/sdk-4.ts; echo 'console.log(JSON.stringify(waiting)); process.exit() }'; } > sdk.mts && node sdk.mts | jq -c 'map(del(.site))'
+curl https://node1:7443/sdk/holdfast.py && cp body manual/holdfast.py && background python3 manual/sdk-7.python
+follow 7 holdfast tail alarms --since 4 --json && stop
 
 ## audit log
 holdfast audit checkpoint --new > /dev/null && holdfast audit checkpoint > checkpoint.txt

@@ -1,5 +1,8 @@
-# Recorded from release 0.4.0 by `npm run release:replay`. Do not edit.
+# Recorded from release 0.5.0 by `npm run release:replay`. Do not edit.
 
+- page: README.md
+  kind: sh
+  text: npm run demo
 - page: README.md
   kind: sh
   text: npm start
@@ -42,6 +45,15 @@
 - page: docs/concepts/audit.md
   kind: sh
   text: holdfast audit check-proof event-4711.json --keys keys.txt
+- page: docs/concepts/channels.md
+  kind: sh
+  text: holdfast settings preview-direct-retention 90
+- page: docs/concepts/channels.md
+  kind: sh
+  text: holdfast settings set defaultRetentionDays 90
+- page: docs/concepts/channels.md
+  kind: sh
+  text: holdfast settings set directRetention true
 - page: docs/concepts/channels.md
   kind: sh
   text: holdfast export --channel alarms --from 2026-03-01 --format csv
@@ -97,6 +109,21 @@
   file: manual/recipes-1.ts
   text: |
     readonly jobs = [new Job({ name: 'retention', everyMs: 60_000, leaderOnly: true, run: () => this.sweep() })]
+- page: docs/internals/testing.md
+  kind: sh
+  text: npm run kubernetes -- build
+- page: docs/internals/testing.md
+  kind: sh
+  text: npm run kubernetes -- up
+- page: docs/internals/testing.md
+  kind: sh
+  text: npm run kubernetes -- run bash
+- page: docs/internals/testing.md
+  kind: sh
+  text: npm run kubernetes -- run vitest run --project kubernetes upgrade
+- page: docs/internals/testing.md
+  kind: sh
+  text: npm run kubernetes -- down
 - page: docs/operating/audit-forwarding.md
   kind: text
   file: manual/audit-forwarding-1.text
@@ -144,6 +171,18 @@
 - page: docs/operating/backup-copies.md
   kind: sh
   text: holdfast backup target set node:quay
+- page: docs/operating/backup-copies.md
+  kind: sh
+  text: holdfast backup target ssh-key
+- page: docs/operating/backup-copies.md
+  kind: sh
+  text: holdfast backup schedule --stick on
+- page: docs/operating/backup.md
+  kind: sh
+  text: holdfast backup verify FILE --key-file holdfast-recovery.key
+- page: docs/operating/backup.md
+  kind: sh
+  text: holdfast backup verify FILE
 - page: docs/operating/backup.md
   kind: sh
   text: holdfast backup key create --out /media/usb/holdfast-recovery.key
@@ -152,16 +191,13 @@
   text: holdfast backup schedule 02:30 --keep 14
 - page: docs/operating/backup.md
   kind: sh
+  text: holdfast backup schedule --files off
+- page: docs/operating/backup.md
+  kind: sh
   text: holdfast backup create
 - page: docs/operating/backup.md
   kind: sh
   text: holdfast backup status
-- page: docs/operating/backup.md
-  kind: sh
-  text: holdfast backup verify FILE
-- page: docs/operating/backup.md
-  kind: sh
-  text: holdfast backup verify FILE --key-file holdfast-recovery.key
 - page: docs/operating/cluster.md
   kind: sh
   text: holdfast cluster create --address 10.0.0.1
@@ -227,6 +263,12 @@
   text: docker compose logs holdfast
 - page: docs/operating/containers.md
   kind: sh
+  text: holdfast setup-file --facility "Port of Kaldvik" --admin ingrid
+- page: docs/operating/containers.md
+  kind: sh
+  text: sudo install -D -o 10443 -m 400 setup.json /etc/holdfast/setup.json && rm setup.json
+- page: docs/operating/containers.md
+  kind: sh
   text: docker compose run --rm -T holdfast init --data /data --facility "Port of Kaldvik" --node kaldvik-1 --admin ingrid --admin-password-file - < password-file
 - page: docs/operating/containers.md
   kind: sh
@@ -245,25 +287,25 @@
   text: HOLDFAST_PUBLIC_NAMES=chat.example.lan,example.lan
 - page: docs/operating/containers.md
   kind: sh
-  text: docker compose -f cluster.yaml up -d
+  text: HOLDFAST_SETUP_FILE=/etc/holdfast/setup.json
 - page: docs/operating/containers.md
   kind: sh
-  text: docker compose -f cluster.yaml logs holdfast-1
+  text: HOLDFAST_CLUSTER_NODES=kaldvik-1.example.lan,kaldvik-2.example.lan,kaldvik-3.example.lan
+- page: docs/operating/containers.md
+  kind: sh
+  text: echo HOLDFAST_SETUP_FILE=/etc/holdfast/setup.json >> .env
+- page: docs/operating/containers.md
+  kind: sh
+  text: echo HOLDFAST_CLUSTER_NODES=holdfast-1,holdfast-2,holdfast-3 >> .env
+- page: docs/operating/containers.md
+  kind: sh
+  text: docker compose -f cluster.yaml up -d
 - page: docs/operating/containers.md
   kind: sh
   text: node1='docker compose -f cluster.yaml exec -e XDG_CONFIG_HOME=/tmp holdfast-1 holdfast'
 - page: docs/operating/containers.md
   kind: sh
   text: $node1 login --url https://localhost:7443 --user ingrid
-- page: docs/operating/containers.md
-  kind: sh
-  text: $node1 cluster create
-- page: docs/operating/containers.md
-  kind: sh
-  text: $node1 cluster add holdfast-2:7443 --node holdfast-2 --setup-code-file -
-- page: docs/operating/containers.md
-  kind: sh
-  text: $node1 cluster add holdfast-3:7443 --node holdfast-3 --setup-code-file -
 - page: docs/operating/containers.md
   kind: sh
   text: $node1 cluster status
@@ -381,6 +423,12 @@
 - page: docs/operating/heartbeats.md
   kind: sh
   text: backup.sh && curl -fsS --retry 5 --cacert ca.pem https://NODE:7443/api/v1/heartbeat/TOKEN
+- page: docs/operating/heartbeats.md
+  kind: sh
+  text: log=$(backup.sh 2>&1)
+- page: docs/operating/heartbeats.md
+  kind: sh
+  text: curl -fsS --retry 5 --cacert ca.pem --data-raw "$log" https://NODE:7443/api/v1/heartbeat/TOKEN/$?
 - page: docs/operating/import-people.md
   kind: sh
   text: holdfast person import people.csv --dry-run
@@ -393,6 +441,13 @@
   text: |
     name,displayName,role,password
     sigrid,Sigrid Nygård,member,
+- page: docs/operating/import-people.md
+  kind: csv
+  file: manual/import-people-3.csv
+  text: |
+    Name,Username,Enabled
+    Sigrid Nygård,sigrid,True
+    Viktor Berg,viktor,False
 - page: docs/operating/import.md
   kind: sh
   text: mmctl export create --include-archived-channels
@@ -417,12 +472,6 @@
 - page: docs/operating/import.md
   kind: sh
   text: holdfast import mattermost export.zip
-- page: docs/operating/import.md
-  kind: sh
-  text: holdfast import list
-- page: docs/operating/import.md
-  kind: sh
-  text: holdfast import cancel
 - page: docs/operating/incoming-webhooks.md
   kind: sh
   text: holdfast webhook create alarms
@@ -445,7 +494,7 @@
     receivers:
       - name: holdfast
         webhook_configs:
-          - url: https://NODE:7443/hooks/CHANNEL/TOKEN
+          - url: https://NODE:7443/hooks/CHANNEL/TOKEN?ack=10m
             http_config: { tls_config: { ca_file: /etc/prometheus/holdfast-ca.pem } }
 - page: docs/operating/incoming-webhooks.md
   kind: sh
@@ -548,16 +597,52 @@
   text: podman load -i holdfast_VERSION_amd64.oci.tar
 - page: docs/operating/kubernetes.md
   kind: sh
-  text: helm install holdfast holdfast-chart-VERSION.tgz --namespace holdfast --create-namespace --set replicas=3 --set 'publicNames={chat.example.lan}' --set service.type=LoadBalancer
+  text: holdfast setup-file --facility "Port of Kaldvik" --admin OWNER
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: kubectl create namespace holdfast
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: kubectl -n holdfast create secret generic holdfast-setup --from-file=setup.json
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: rm setup.json
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: helm install holdfast holdfast-chart-VERSION.tgz -n holdfast --wait --set setup.existingSecret=holdfast-setup --set replicas=3 --set 'publicNames={chat.example.lan}' --set service.type=LoadBalancer
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: kubectl -n holdfast exec holdfast-0 -- holdfast ca show --pem > ca.pem
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: holdfast login --url https://chat.example.lan --user OWNER --ca ca.pem
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: holdfast send everyone "Holdfast is running"
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: "printf '{\"joinKey\": \"%s\"}' \"$(openssl rand -hex 32)\" |"
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: kubectl -n holdfast create secret generic holdfast-setup --from-file=setup.json=/dev/stdin --dry-run=client -o yaml |
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: kubectl -n holdfast replace -f -
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: helm install holdfast holdfast-chart-VERSION.tgz --namespace holdfast --create-namespace --wait --set replicas=3 --set 'publicNames={chat.example.lan}' --set service.type=LoadBalancer
 - page: docs/operating/kubernetes.md
   kind: sh
   text: kubectl -n holdfast logs holdfast-0
 - page: docs/operating/kubernetes.md
   kind: sh
+  text: kubectl -n holdfast exec holdfast-0 -- holdfast ca show
+- page: docs/operating/kubernetes.md
+  kind: sh
   text: kubectl -n holdfast port-forward pod/holdfast-0 7443
 - page: docs/operating/kubernetes.md
   kind: yaml
-  file: manual/kubernetes-3.yaml
+  file: manual/kubernetes-7.yaml
   text: |
     networkPolicy:
       dns:
@@ -572,16 +657,58 @@
   text: kubectl -n holdfast create secret generic gateway-code --from-file=gateway-code=FILE
 - page: docs/operating/kubernetes.md
   kind: sh
-  text: helm upgrade holdfast holdfast-chart-VERSION.tgz -n holdfast --reset-then-reuse-values --set gateways.enabled=true --set gateways.existingSecret=gateway-code
+  text: helm upgrade holdfast holdfast-chart-VERSION.tgz -n holdfast --reset-then-reuse-values --wait --set gateways.enabled=true --set gateways.existingSecret=gateway-code --set gateways.routeClients=false
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: helm upgrade holdfast holdfast-chart-VERSION.tgz -n holdfast --reset-then-reuse-values --set gateways.routeClients=true
 - page: docs/operating/kubernetes.md
   kind: sh
   text: helm upgrade holdfast holdfast-chart-VERSION.tgz -n holdfast --reset-then-reuse-values
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: helm upgrade holdfast holdfast-chart-VERSION.tgz -n holdfast --reset-then-reuse-values --wait --set replicas=5
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: helm upgrade holdfast holdfast-chart-VERSION.tgz -n holdfast --reset-then-reuse-values --wait --set replicas=3
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: kubectl -n holdfast wait --for=delete pod/holdfast-3 pod/holdfast-4 --timeout=2m
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: holdfast cluster remove holdfast-4
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: holdfast cluster remove holdfast-3
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: kubectl -n holdfast delete pvc data-holdfast-3 data-holdfast-4
 - page: docs/operating/kubernetes.md
   kind: sh
   text: kubectl -n holdfast delete pvc data-holdfast-2 --wait=false
 - page: docs/operating/kubernetes.md
   kind: sh
   text: kubectl -n holdfast delete pod holdfast-2
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: kubectl -n holdfast exec -it holdfast-2 -- holdfast cluster recover --data /data/node
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: kubectl -n holdfast delete statefulset holdfast --cascade=foreground
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: kubectl -n holdfast delete pvc data-holdfast-0 data-holdfast-1 data-holdfast-2 --ignore-not-found
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: helm upgrade holdfast holdfast-chart-VERSION.tgz -n holdfast --reset-then-reuse-values
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: kubectl -n holdfast exec holdfast-0 -- holdfast backup list --folder /backups
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: kubectl -n holdfast exec -i holdfast-0 -- holdfast backup restore /backups/BACKUP --data /data/node --node holdfast-0 --key-file - < holdfast-recovery.key
+- page: docs/operating/kubernetes.md
+  kind: sh
+  text: kubectl -n holdfast rollout status statefulset/holdfast
 - page: docs/operating/kubernetes.md
   kind: sh
   text: kubectl -n holdfast patch pvc data-holdfast-0 -p '{"spec":{"resources":{"requests":{"storage":"20Gi"}}}}'
@@ -694,6 +821,12 @@
 - page: docs/operating/outgoing-webhooks.md
   kind: sh
   text: holdfast webhook trust alarms-push --ca-file new-ca.pem
+- page: docs/operating/pagers.md
+  kind: sh
+  text: holdfast settings set pagerText false
+- page: docs/operating/pagers.md
+  kind: sh
+  text: holdfast settings set pagerAckWithoutText false
 - page: docs/operating/people-and-devices.md
   kind: sh
   text: holdfast person add sigrid --display-name "Sigrid Nygård" --role member --password-file pw
@@ -733,6 +866,12 @@
 - page: docs/operating/restore.md
   kind: sh
   text: sudo systemctl start holdfast
+- page: docs/operating/restore.md
+  kind: sh
+  text: docker compose exec holdfast holdfast backup list --folder /backups
+- page: docs/operating/restore.md
+  kind: sh
+  text: docker compose exec -T holdfast holdfast backup restore /backups/NAME.hfbackup --data /data --key-file - < holdfast-recovery.key
 - page: docs/operating/restore.md
   kind: sh
   text: holdfast tail harbour --since 0 --no-follow --json > harbour.jsonl
@@ -787,6 +926,18 @@
 - page: docs/operating/slow-links.md
   kind: sh
   text: holdfast courier import /media/stick/pier --data /srv/holdfast
+- page: docs/operating/source-rules.md
+  kind: sh
+  text: holdfast equipment inputs boiler
+- page: docs/operating/source-rules.md
+  kind: sh
+  text: holdfast equipment rule add boiler --contains "burner lockout" --do ring --key burner
+- page: docs/operating/source-rules.md
+  kind: sh
+  text: holdfast equipment rule add boiler --contains "burner running" --do clear --key burner
+- page: docs/operating/source-rules.md
+  kind: sh
+  text: holdfast equipment rule list boiler
 - page: docs/operating/stolen-node.md
   kind: sh
   text: holdfast edge remove pier --lost
@@ -807,6 +958,12 @@
   text: bin/holdfast login --url https://localhost:7443 --user ingrid --ca ca.pem
 - page: docs/operating/tutorial.md
   kind: sh
+  text: bin/holdfast device approve ID
+- page: docs/operating/tutorial.md
+  kind: sh
+  text: bin/holdfast login
+- page: docs/operating/tutorial.md
+  kind: sh
   text: bin/holdfast channel create pumps
 - page: docs/operating/tutorial.md
   kind: sh
@@ -819,10 +976,51 @@
   text: webhook=$(bin/holdfast webhook create pumps)
 - page: docs/operating/tutorial.md
   kind: sh
-  text: curl --cacert ca.pem --data 'Pump 3 is hot' "$webhook?ack=15s"
+  text: curl --cacert ca.pem --data 'Pump 3 is hot' "$webhook?ack=15s&key=pump-3"
 - page: docs/operating/tutorial.md
   kind: sh
-  text: bin/holdfast alarms pumps --all
+  text: bin/holdfast alarms
+- page: docs/operating/tutorial.md
+  kind: sh
+  text: bin/holdfast ack pumps 2
+- page: docs/operating/tutorial.md
+  kind: sh
+  text: bin/holdfast faults
+- page: docs/operating/tutorial.md
+  kind: sh
+  text: curl --cacert ca.pem --data 'Pump 3 has cooled down' "$webhook?clear=true&key=pump-3"
+- page: docs/operating/tutorial.md
+  kind: sh
+  text: bin/holdfast faults
+- page: docs/operating/tutorial.md
+  kind: sh
+  text: bin/holdfast alarms timeline pumps 2
+- page: docs/operating/unattended-screen.md
+  kind: json
+  file: manual/unattended-screen-1.json
+  text: |
+    {
+      "AutoplayAllowlist": ["https://holdfast.example.internal:7443"],
+      "NotificationsAllowedForUrls": ["https://holdfast.example.internal:7443"],
+      "TabDiscardingExceptions": ["holdfast.example.internal"],
+      "CACertificates": ["BASE64"]
+    }
+- page: docs/operating/unattended-screen.md
+  kind: sh
+  text: chromium --kiosk --hide-crash-restore-bubble 'https://holdfast.example.internal:7443/messages?view=alarms&wall=1'
+- page: docs/operating/unattended-screen.md
+  kind: json
+  file: manual/unattended-screen-3.json
+  text: |
+    {
+      "policies": {
+        "Certificates": { "Install": ["/etc/firefox/holdfast-ca.crt"] },
+        "Permissions": {
+          "Autoplay": { "Allow": ["https://holdfast.example.internal:7443"] },
+          "Notifications": { "Allow": ["https://holdfast.example.internal:7443"] }
+        }
+      }
+    }
 - page: docs/operating/unattended.md
   kind: json
   file: manual/unattended-1.json
@@ -840,6 +1038,11 @@
 - page: docs/operating/unattended.md
   kind: sh
   text: qm set 120 --args "-smbios type=11,path=/root/holdfast.smbios"
+- page: docs/operating/unattended.md
+  kind: json
+  file: manual/unattended-4.json
+  text: |
+    { "facility": "Port of Kaldvik", "owner": "ingrid", "password": "…", "backupKey": "age1…", "backupSigningKey": "…", "joinKey": "…" }
 - page: docs/operating/update-containers.md
   kind: sh
   text: docker run --rm --network none -v "$PWD":/media localhost/holdfast:OLD update unpack /media/holdfast-VERSION.raucb --to /media
@@ -876,12 +1079,111 @@
 - page: docs/operating/update.md
   kind: sh
   text: holdfast update sites cancel pier
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast send ops "Gas leak at berth 4" --require-ack 10m --ack-from any
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast send ops "Fire in hall 2. Go to the north gate." --require-ack 5m --roll-call
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast channel template add all-staff "Evacuation" "Go to your assembly point." --require-ack 10m --roll-call
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast channel escalation ops --step @anna,%duty-manager --step 10m:supervisors --repeat 2 --repeat-after 15m
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast channel escalation ops --clear-within 30m
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast shelve ops 17 --for 2h --reason "Sensor is defective"
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast silence add ops --source pump-2 --for 2h --reason "Seal change"
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast silence list
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast faults
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast faults ops --state taken --priority urgent
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast faults --state ended --source ups --search battery --limit 500 --json
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast alarms report --days 7 --channel ops --csv
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast alarms timeline ops 42 --person ben
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast duty create "Duty electrician" --channel electrical --time-zone Europe/Berlin
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast duty override "Duty electrician" dora --replaces anna --from "2027-03-01 06:00" --until "2027-03-08 06:00"
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast duty take "Duty electrician" --next-shift
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast duty history "Duty electrician" --from 2027-03-01 --days 31
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast duty shifts
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast alarms --taken
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast duty plan "Shift lead" --template continental --crews crew-a,crew-b,crew-c,crew-d --starts-on 2027-01-04
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast duty plan "Shift lead" --export > plan.csv
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast duty plan "Shift lead" --import plan.csv --dry-run
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast duty plan "Shift lead" --import plan.csv
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast duty plan "Shift lead" --gaps intended
+- page: docs/reference/alarm-details.md
+  kind: sh
+  text: holdfast duty plan "Duty electrician" --shift "daily 06:00-22:00 anna" --shift "daily 22:00-06:00 bo,cem every 7d from 2027-01-04"
 - page: docs/reference/backup-format.md
   kind: sh
   text: bytes=$(grep -a -m 1 '^sha256 ' FILE | cut -d ' ' -f 3 | sed 's/^0*//')
 - page: docs/reference/backup-format.md
   kind: sh
   text: head -c "$bytes" FILE | tail -n +3 | age -d -i holdfast-recovery.key | zstd -d | tar -x
+- page: docs/reference/chat-details.md
+  kind: sh
+  text: holdfast send @ann,@bo "Gate 3 at 14:00?"
+- page: docs/reference/chat-details.md
+  kind: sh
+  text: holdfast tail @ann,@bo
+- page: docs/reference/chat-details.md
+  kind: sh
+  text: holdfast send ops --markdown '**Pump 3** is hot'
+- page: docs/reference/chat-details.md
+  kind: sh
+  text: holdfast thread ops 18
+- page: docs/reference/chat-details.md
+  kind: sh
+  text: holdfast send ops "On my way" --reply 18 --thread-only
+- page: docs/reference/chat-details.md
+  kind: sh
+  text: holdfast search 'pump from:@anna has:file after:2026-03-01'
+- page: docs/reference/chat-details.md
+  kind: sh
+  text: holdfast mentions --unread
+- page: docs/reference/chat-details.md
+  kind: sh
+  text: holdfast channel notify ops mentions
 - page: docs/reference/client-protocol.md
   kind: json client
   file: manual/client-protocol-1.json
@@ -1021,115 +1323,155 @@
   kind: json client
   file: manual/client-protocol-27.json
   text: |
-    {"t":"reopenAlarm","channel":"c_0mwtg53ns30my7ucoj1u","id":"a-5","seq":18}
+    {"t":"handBackAlarm","channel":"c_0mwtg53ns30my7ucoj1u","id":"a-6","seq":18}
 - page: docs/reference/client-protocol.md
   kind: json client
   file: manual/client-protocol-28.json
   text: |
-    {"t":"takeDuty","channel":"c_0mwtg53ns30my7ucoj1u","id":"d-1","role":"dr_0mwtg53ns30my7ucoj2v"}
+    {"t":"escalateAlarm","channel":"c_0mwtg53ns30my7ucoj1u","id":"a-7","seq":18,"step":0}
 - page: docs/reference/client-protocol.md
   kind: json client
   file: manual/client-protocol-29.json
   text: |
-    {"t":"releaseDuty","channel":"c_0mwtg53ns30my7ucoj1u","id":"d-2","role":"dr_0mwtg53ns30my7ucoj2v"}
+    {"t":"markSafe","channel":"c_0mwtg53ns30my7ucoj1u","id":"a-8","seq":18,"person":"p_0mwtg53ns30my7ucoj1v"}
 - page: docs/reference/client-protocol.md
   kind: json client
   file: manual/client-protocol-30.json
   text: |
-    {"t":"silence","channel":"c_0mwtg53ns30my7ucoj1u","id":"s-1","key":"pump 2","forMs":7200000,"reason":"Seal change"}
+    {"t":"reopenAlarm","channel":"c_0mwtg53ns30my7ucoj1u","id":"a-5","seq":18}
 - page: docs/reference/client-protocol.md
   kind: json client
   file: manual/client-protocol-31.json
   text: |
-    {"t":"endSilence","channel":"c_0mwtg53ns30my7ucoj1u","id":"s-2","silence":"s-1"}
+    {"t":"takeDuty","channel":"c_0mwtg53ns30my7ucoj1u","id":"d-1","role":"dr_0mwtg53ns30my7ucoj2v"}
 - page: docs/reference/client-protocol.md
   kind: json client
   file: manual/client-protocol-32.json
   text: |
-    {"t":"prefer","channel":"c_0mwtg53ns30my7ucoj1u","id":"n-1","notify":"mentions","seq":18,"saved":true}
+    {"t":"releaseDuty","channel":"c_0mwtg53ns30my7ucoj1u","id":"d-2","role":"dr_0mwtg53ns30my7ucoj2v"}
 - page: docs/reference/client-protocol.md
-  kind: json server
+  kind: json client
   file: manual/client-protocol-33.json
   text: |
-    {"t":"preferences","quietHours":{"from":"22:00","to":"06:00","timeZone":"Europe/Berlin"}}
+    {"t":"silence","channel":"c_0mwtg53ns30my7ucoj1u","id":"s-1","key":"pump 2","forMs":7200000,"reason":"Seal change"}
 - page: docs/reference/client-protocol.md
-  kind: json server
+  kind: json client
   file: manual/client-protocol-34.json
   text: |
-    {"t":"ack","id":"01M84HVJX39PSMD9WMRA2S6FQ3","channel":"c_0mwtg53ns30my7ucoj1u","seq":18,"at":1795449277352}
+    {"t":"endSilence","channel":"c_0mwtg53ns30my7ucoj1u","id":"s-2","silence":"s-1"}
 - page: docs/reference/client-protocol.md
   kind: json client
   file: manual/client-protocol-35.json
   text: |
-    {"t":"sign","id":"01M84HVJX39PSMD9WMRA2S6FQ3","proof":"eyJ0eXAiOiJkcG9wK2p3dCJ9.eyJodG0iOiJQT1NUIn0.c2lnbmF0dXJl"}
+    {"t":"prefer","channel":"c_0mwtg53ns30my7ucoj1u","id":"n-1","notify":"mentions","seq":18,"saved":true}
 - page: docs/reference/client-protocol.md
   kind: json server
   file: manual/client-protocol-36.json
   text: |
-    {"t":"error","code":"rate-limited","message":"Rate limit exceeded. The node resumes reading in 2 s; nothing is lost.","retryAfterMs":1800}
-- page: docs/reference/client-protocol.md
-  kind: json client
-  file: manual/client-protocol-37.json
-  text: |
-    {"t":"mark","channel":"c_0mwtg53ns30my7ucoj1u","delivered":18,"read":17}
+    {"t":"preferences","quietHours":{"from":"22:00","to":"06:00","timeZone":"Europe/Berlin"}}
 - page: docs/reference/client-protocol.md
   kind: json server
+  file: manual/client-protocol-37.json
+  text: |
+    {"t":"ack","id":"01M84HVJX39PSMD9WMRA2S6FQ3","channel":"c_0mwtg53ns30my7ucoj1u","seq":18,"at":1795449277352}
+- page: docs/reference/client-protocol.md
+  kind: json client
   file: manual/client-protocol-38.json
   text: |
-    {"t":"marks","channel":"c_0mwtg53ns30my7ucoj1u","person":"p_0mwtg53351mpsmsegcrj","delivered":18,"read":17}
+    {"t":"sign","id":"01M84HVJX39PSMD9WMRA2S6FQ3","proof":"eyJ0eXAiOiJkcG9wK2p3dCJ9.eyJodG0iOiJQT1NUIn0.c2lnbmF0dXJl"}
 - page: docs/reference/client-protocol.md
   kind: json server
   file: manual/client-protocol-39.json
   text: |
-    {"t":"alarm","ring":true,"alarm":{"channel":"c_0mwtg53ns30my7ucoj1u","from":"p_0mwtg53351mpsmsegcrj","id":"01M84HVJX39PSMD9WMRA2S6FQ3","seq":12,"channelName":"ops","senderName":"Bob","text":"Pump 2 has stopped","priority":"urgent","at":1795449277000,"ack":{"withinMs":600000,"from":"any"},"remainingMs":540000,"recipients":8,"acknowledged":0,"takenBy":null,"step":0,"grouped":0,"closed":null,"mine":"waiting","canManage":false}}
-- page: docs/reference/client-protocol.md
-  kind: json server
-  file: manual/client-protocol-40.json
-  text: |
-    [{"t":"channel","change":"added","channel":{"id":"c_0mwtg559scjofklexnqx","name":null,"kind":"direct","topic":"","head":0,"floor":1,"delivered":0,"read":0,"unread":0,"archived":false,"mayPost":true,"peer":{"id":"p_0mwtg53351mpsmsegcrj","name":"bob","displayName":"Bob"}}},{"t":"channel","change":"removed","channel":{"id":"c_0mwtg53ns30my7ucoj1u"}}]
+    {"t":"error","code":"rate-limited","message":"Rate limit exceeded. The node resumes reading in 2 s; nothing is lost.","retryAfterMs":1800}
 - page: docs/reference/client-protocol.md
   kind: json client
+  file: manual/client-protocol-40.json
+  text: |
+    {"t":"mark","channel":"c_0mwtg53ns30my7ucoj1u","delivered":18,"read":17}
+- page: docs/reference/client-protocol.md
+  kind: json server
   file: manual/client-protocol-41.json
   text: |
-    [{"t":"watch","presence":true},{"t":"presence","state":"away"}]
+    {"t":"marks","channel":"c_0mwtg53ns30my7ucoj1u","person":"p_0mwtg53351mpsmsegcrj","delivered":18,"read":17}
 - page: docs/reference/client-protocol.md
   kind: json server
   file: manual/client-protocol-42.json
   text: |
-    {"t":"presence","people":[{"person":"p_0mwtg53351mpsmsegcrj","state":"online","lastSeenAt":1795449277352,"devices":[{"id":"d_0mwtg51wza2cp9yreldd","name":"Ward tablet","platform":"android","state":"online","site":"main","since":1795449270000}]}]}
+    {"t":"alarm","ring":true,"alarm":{"channel":"c_0mwtg53ns30my7ucoj1u","from":"p_0mwtg53351mpsmsegcrj","id":"01M84HVJX39PSMD9WMRA2S6FQ3","seq":12,"channelName":"ops","senderName":"Bob","text":"Pump 2 has stopped","state":"ringing","priority":"urgent","at":1795449277000,"ack":{"withinMs":600000,"from":"any"},"remainingMs":540000,"recipients":8,"acknowledged":0,"takenBy":null,"step":0,"grouped":0,"closed":null,"mine":"waiting","canManage":false}}
 - page: docs/reference/client-protocol.md
   kind: json server
   file: manual/client-protocol-43.json
   text: |
-    {"t":"profile","person":"p_0mwtg53351mpsmsegcrj","picture":"9f86d081884c7d659a2feaa0c55ad015","status":{"emoji":"☕","text":"On a break","until":1795451070000}}
-- page: docs/reference/client-protocol.md
-  kind: json client
-  file: manual/client-protocol-44.json
-  text: |
-    {"t":"typing","channel":"c_0mwtg53ns30my7ucoj1u"}
+    [{"t":"channel","change":"added","channel":{"id":"c_0mwtg559scjofklexnqx","name":null,"kind":"direct","topic":"","head":0,"floor":1,"delivered":0,"read":0,"unread":0,"archived":false,"mayPost":true,"peer":{"id":"p_0mwtg53351mpsmsegcrj","name":"bob","displayName":"Bob"}}},{"t":"channel","change":"removed","channel":{"id":"c_0mwtg53ns30my7ucoj1u"}}]
 - page: docs/reference/client-protocol.md
   kind: json server
+  file: manual/client-protocol-44.json
+  text: |
+    {"t":"probe"}
+- page: docs/reference/client-protocol.md
+  kind: json client
   file: manual/client-protocol-45.json
   text: |
-    {"t":"typing","channel":"c_0mwtg53ns30my7ucoj1u","person":"p_0mwtg53351mpsmsegcrj"}
+    {"t":"sound","state":"ready"}
 - page: docs/reference/client-protocol.md
   kind: json client
   file: manual/client-protocol-46.json
   text: |
-    {"t":"ping","id":1}
+    [{"t":"watch","presence":true},{"t":"presence","state":"away"}]
 - page: docs/reference/client-protocol.md
   kind: json server
   file: manual/client-protocol-47.json
   text: |
-    {"t":"pong","id":1}
+    {"t":"presence","people":[{"person":"p_0mwtg53351mpsmsegcrj","state":"online","lastSeenAt":1795449277352,"devices":[{"id":"d_0mwtg51wza2cp9yreldd","name":"Ward tablet","platform":"android","state":"online","site":"main","since":1795449270000}]}]}
 - page: docs/reference/client-protocol.md
   kind: json server
   file: manual/client-protocol-48.json
   text: |
+    {"t":"profile","person":"p_0mwtg53351mpsmsegcrj","picture":"9f86d081884c7d659a2feaa0c55ad015","status":{"emoji":"☕","text":"On a break","until":1795451070000}}
+- page: docs/reference/client-protocol.md
+  kind: json client
+  file: manual/client-protocol-49.json
+  text: |
+    {"t":"typing","channel":"c_0mwtg53ns30my7ucoj1u"}
+- page: docs/reference/client-protocol.md
+  kind: json server
+  file: manual/client-protocol-50.json
+  text: |
+    {"t":"typing","channel":"c_0mwtg53ns30my7ucoj1u","person":"p_0mwtg53351mpsmsegcrj"}
+- page: docs/reference/client-protocol.md
+  kind: json client
+  file: manual/client-protocol-51.json
+  text: |
+    {"t":"query","id":1,"path":"presence.states","input":{"people":["p_0mwtg53351mpsmsegcrj"]},"subscribe":true}
+- page: docs/reference/client-protocol.md
+  kind: json server
+  file: manual/client-protocol-52.json
+  text: |
+    {"t":"result","id":1,"at":1795449277352,"version":"wq7yT1kZr0aB3cXe","data":["online"]}
+- page: docs/reference/client-protocol.md
+  kind: json client
+  file: manual/client-protocol-53.json
+  text: |
+    [{"t":"unsubscribe","id":1},{"t":"visibility","hidden":true}]
+- page: docs/reference/client-protocol.md
+  kind: json client
+  file: manual/client-protocol-54.json
+  text: |
+    {"t":"ping","id":1}
+- page: docs/reference/client-protocol.md
+  kind: json server
+  file: manual/client-protocol-55.json
+  text: |
+    {"t":"pong","id":1}
+- page: docs/reference/client-protocol.md
+  kind: json server
+  file: manual/client-protocol-56.json
+  text: |
     {"t":"notice","level":"alert","code":"disk","message":"The disk is full (12 MB free): messages are refused; reading and signing in still work. Free some space on /var/lib/holdfast."}
 - page: docs/reference/client-protocol.md
   kind: json server
-  file: manual/client-protocol-49.json
+  file: manual/client-protocol-57.json
   text: |
     {"t":"error","code":"not-member","message":"You are not a member of this channel.","id":"01M84HVJX39PSMD9WMRA2S6FQ3"}
 - page: docs/reference/compatibility.md
@@ -1222,6 +1564,17 @@
         udp sport 7447 accept                                   # discovery replies
       }
     }
+- page: docs/reference/presets.md
+  kind: text
+  file: manual/presets-1.text
+  text: |
+    device=%device&sensor=%name&status=%status&message=%message&sensorid=%sensorid
+- page: docs/reference/presets.md
+  kind: text
+  file: manual/presets-2.text
+  text: |
+    if $programname == "upsmon" or $programname == "nut-monitor" then
+      action(type="omfwd" target="NODE" port="5514" protocol="tcp")
 - page: docs/reference/sdk.md
   kind: sh
   text: curl --cacert ca.pem -O https://NODE:7443/sdk/holdfast-client.tgz
@@ -1294,69 +1647,9 @@
     for message in client.messages():
         if message.text == "status?":
             message.reply("All pumps are running.")
-- page: docs/using/alarm-report.md
+- page: docs/reference/third-party.md
   kind: sh
-  text: holdfast alarms report --days 7 --channel ops --csv
-- page: docs/using/alarms.md
-  kind: sh
-  text: holdfast send ops "Gas leak at berth 4" --require-ack 10m --ack-from any
-- page: docs/using/alarms.md
-  kind: sh
-  text: holdfast send ops "Fire in hall 2. Go to the north gate." --require-ack 5m --roll-call
-- page: docs/using/alarms.md
-  kind: sh
-  text: holdfast channel template add all-staff "Evacuation" "Go to your assembly point." --require-ack 10m --roll-call
-- page: docs/using/duty.md
-  kind: sh
-  text: holdfast duty create "Duty electrician" --channel electrical --time-zone Europe/Berlin
-- page: docs/using/duty.md
-  kind: sh
-  text: holdfast duty plan "Duty electrician" --shift "daily 06:00-22:00 anna" --shift "daily 22:00-06:00 bo,cem every 7d from 2027-01-04"
-- page: docs/using/duty.md
-  kind: sh
-  text: holdfast duty override "Duty electrician" dora --from "2027-03-01 06:00" --until "2027-03-08 06:00"
-- page: docs/using/duty.md
-  kind: sh
-  text: holdfast duty take "Duty electrician"
-- page: docs/using/escalation.md
-  kind: sh
-  text: holdfast channel escalation ops --step @anna,%duty-manager --step 10m:supervisors --repeat 2 --repeat-after 15m
-- page: docs/using/escalation.md
-  kind: sh
-  text: holdfast channel escalation ops --clear-within 30m
-- page: docs/using/maintenance.md
-  kind: sh
-  text: holdfast silence add ops --source pump-2 --for 2h --reason "Seal change"
-- page: docs/using/people.md
-  kind: sh
-  text: holdfast send @ann,@bo "Gate 3 at 14:00?"
-- page: docs/using/people.md
-  kind: sh
-  text: holdfast tail @ann,@bo
-- page: docs/using/phone.md
-  kind: sh
-  text: holdfast settings set pagerText false
-- page: docs/using/phone.md
-  kind: sh
-  text: holdfast settings set pagerAckWithoutText false
-- page: docs/using/search.md
-  kind: sh
-  text: holdfast search 'pump from:@anna has:file after:2026-03-01'
-- page: docs/using/threads.md
-  kind: sh
-  text: holdfast thread ops 18
-- page: docs/using/threads.md
-  kind: sh
-  text: holdfast send ops "On my way" --reply 18 --thread-only
-- page: docs/using/writing.md
-  kind: sh
-  text: holdfast send ops --markdown '**Pump 3** is hot'
-- page: docs/using/writing.md
-  kind: sh
-  text: holdfast mentions --unread
-- page: docs/using/writing.md
-  kind: sh
-  text: holdfast mentions --json
+  text: grype sbom:holdfast-VERSION.cdx.json
 - page: examples/alarm.sh
   kind: program
   file: manual/alarm.sh

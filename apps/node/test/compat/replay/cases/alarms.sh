@@ -3,11 +3,12 @@ holdfast init --data ./var/lib/holdfast --facility Kaldvik --node kaldvik-1 --ad
 ln -s "$CHECKOUT/bin" bin && start holdfast serve --data ./var/lib/holdfast --port 7443
 command curl --silent --show-error --insecure --output ca.pem https://localhost:7443/ca.pem
 bin/holdfast login --url https://localhost:7443 --user ingrid --ca ca.pem --password-file pw --json && session
+bin/holdfast login --password-file pw --json
 bin/holdfast channel create pumps --json
 bin/holdfast channel create supervisors --json
 bin/holdfast channel escalation pumps --step supervisors --json
 webhook=$(bin/holdfast webhook create pumps)
-curl --cacert ca.pem --data 'Pump 3 is hot' "$webhook?ack=15s"
+curl --cacert ca.pem --data 'Pump 3 is hot' "$webhook?ack=15s&key=pump-3"
 
 ## people and channels
 people anna bo cem dora
@@ -31,9 +32,9 @@ query duty.calendar '{"role":"Duty electrician","from":"2027-02-28","days":2}' |
 
 ## client protocol
 ROLE=$(mutate duty.create '{"name":"Duty manager","channel":"ops","timeZone":"UTC"}' | jq -er .id)
-sed -i "s/dr_[0-9a-z]*/$ROLE/" manual/client-protocol-2[89].json
+sed -i "s/dr_[0-9a-z]*/$ROLE/" manual/client-protocol-31.json manual/client-protocol-32.json
 SESSION=$(SESSION='' mutate auth.login "{\"name\":\"anna\",\"password\":\"$(< pw)\"}" | jq -er .token) frames ops <(echo '{"t":"acknowledge","channel":"CHANNEL","id":"a-1","seq":18}') > /dev/null
-frames ops manual/client-protocol-26.json manual/client-protocol-27.json manual/client-protocol-28.json manual/client-protocol-29.json manual/client-protocol-30.json manual/client-protocol-31.json | jq -c 'select(.t != "ready") | del(.message)'
+frames ops manual/client-protocol-26.json manual/client-protocol-30.json manual/client-protocol-31.json manual/client-protocol-32.json manual/client-protocol-33.json manual/client-protocol-34.json | jq -c 'select(.t != "ready") | del(.message)'
 query alarms.list '{"channel":"ops","seqs":[18]}'
 
 ## escalation
@@ -52,6 +53,9 @@ TOKEN=$(last .token) && holdfast token heartbeat backup --expect-every 8d --json
 backup.sh() { :; }
 backup.sh && curl -fsS --retry 5 --cacert ca.pem https://$NODE:7443/api/v1/heartbeat/$TOKEN
 eventually 'any(.[0][]; .heartbeat.state == "healthy")' query tokens.list | jq -c '.[] | select(.name == "backup").heartbeat'
+backup.sh() { echo 'Disk 2 is full' && false; }
+log=$(backup.sh 2>&1); curl -fsS --retry 5 --cacert ca.pem --data-raw "$log" https://$NODE:7443/api/v1/heartbeat/$TOKEN/$?
+eventually 'any(.[0].alarms[]; .text | contains("Disk 2"))' query alarms.list '{"channel":"ops"}' | jq -c '.alarms[0] | {ack, priority, senderName, state}'
 
 ## equipment
 holdfast node set syslogPort 5514 --json
@@ -64,18 +68,21 @@ query alarms.list '{"channel":"alarms","state":"all"}'
 
 ## escalation of the tutorial
 eventually '.[0].alarms != []' query alarms.list '{"channel":"supervisors"}'
-frames supervisors <(last '{t: "acknowledge", channel: "CHANNEL", id: "a-2", seq: .alarms[0].seq}') > /dev/null
+bin/holdfast alarms --json | jq -c 'select(.channelName == "pumps")'
+bin/holdfast ack pumps 2 --json
+bin/holdfast faults --json | jq -c 'select(.channelName == "pumps")'
+curl --cacert ca.pem --data 'Pump 3 has cooled down' "$webhook?clear=true&key=pump-3"
 bin/holdfast alarms pumps --all --json
+bin/holdfast alarms timeline pumps 2 --json | timeline_steps
 
 ## SDK examples
 command curl --cacert ca.pem -O https://$NODE:7443/sdk/holdfast-client.tgz
 npm install ./holdfast-client.tgz > /dev/null
-mutate tokens.create '{"name":"bot","channels":["alarms"],"can":["read","post"]}' | jq -er .token > token && printf 'an image' > gate.jpg
-{ cat manual/sdk-2.ts manual/sdk-3.ts; echo 'process.exit()'; } > sdk.mts && node sdk.mts
+mutate tokens.create '{"name":"bot","channels":["alarms"],"can":["read","post"]}' | jq -er .token > token
 background node manual/bot.js https://node1:7443 && retry grep -q 'is in alarms' $LOG
 mutate messages.post '{"channel":"alarms","text":"ping Node"}'
 eventually 'last.body == "pong Node"' entries alarms 2 && stop
-mutate duty.remove '{"role":"Duty electrician"}' > /dev/null && rm bot.state
+mutate duty.remove '{"role":"Duty electrician"}' > /dev/null && rm -f bot.state
 { sed "s/token: .*/user: { name: 'ingrid', password: '$(< pw)' },/" manual/sdk-2.ts; cat manual/sdk-5.ts; echo 'process.exit()'; } > duty.mts && node duty.mts
 query alarmPolicy.get '{"channel":"pumps"}'
 query duty.calendar '{"role":"Duty electrician","from":"2027-01-16","days":2}' | jq -c '{shifts, days}'

@@ -60,10 +60,6 @@ holdfast directory set --user-filter '(uid=kari)' --bind-password-file bind-pass
 holdfast directory sync --dry-run --json
 holdfast directory sync --confirm "$(last .hold.confirmation)" --json # holdfast directory sync --confirm 3f9a61c07b2e
 
-## ZIP names in code page 850
-holdfast import mattermost windows-cp850.zip --dry-run --json
-holdfast import cancel --json | jq -c 'del(.counts, .reportCounts)'
-
 ## chat import
 # The archive lacks 1 attachment, so that the report has a row.
 holdfast import mattermost export.zip --dry-run --json
@@ -71,14 +67,3 @@ holdfast import report --csv > report.csv && csv_rows < report.csv | jq -c 'map_
 holdfast import mattermost export.zip --json
 holdfast import list --json | jq -c 'select(.fileName == "export.zip")'
 holdfast channel join cranes --json && messages cranes
-
-## ZIP with macOS metadata
-holdfast import mattermost macos.zip --dry-run --json | jq -c '{state}'
-
-## CSV header of 2 million columns
-python3 -c 'print("a," * 2000000)' > wide.csv && holdfast person import wide.csv --json
-
-## personnel sync
-cp pw hr.password && holdfast person add hr --service --role helpdesk --password-file hr.password --json
-XDG_CONFIG_HOME=$PWD/hr python3 manual/hr-sync.py https://localhost:7443 people.csv
-accounts

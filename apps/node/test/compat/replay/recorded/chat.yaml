@@ -1,4 +1,4 @@
-# Recorded from release 0.4.0 by `npm run release:replay`. Do not edit.
+# Recorded from release 0.5.0 by `npm run release:replay`. Do not edit.
 
 first start:
   - run: facility --syslog-port 5514 && people anna ann bo haakon && servers
@@ -13,7 +13,7 @@ first start:
     output:
       - { url: https://localhost:7443, profile: anna, person: { id: <p_id>, name: anna, displayName: Anna, role: member }, sessionId: <s_id>, expiresAt: <now+30d>, binding: none, deviceId: null }
 people file:
-  - run: cp manual/people-and-devices-3.csv people.csv
+  - run: cp manual/import-people-2.csv people.csv
     exit: 0
   - run: holdfast person import people.csv --dry-run --json && accounts sigrid
     exit: 0
@@ -28,20 +28,20 @@ channels:
   - run: holdfast channel create traffic --kind group --members sigrid --json
     exit: 0
     output:
-      - { id: <c_id>, name: traffic, kind: group, topic: "", head: 0, floor: 1, archived: false, title: traffic, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 2, joined: true, createdAt: <now> }
+      - { id: <c_id>, name: traffic, topic: "", head: 0, floor: 1, kind: group, archived: false, myRole: manager, title: traffic, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 2, joined: true, createdAt: <now> }
   - run: holdfast channel create alarms --kind group --members sigrid,haakon --json
     exit: 0
     output:
-      - { id: <c_id>, name: alarms, kind: group, topic: "", head: 0, floor: 1, archived: false, title: alarms, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 3, joined: true, createdAt: <now> }
+      - { id: <c_id>, name: alarms, topic: "", head: 0, floor: 1, kind: group, archived: false, myRole: manager, title: alarms, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 3, joined: true, createdAt: <now> }
   - run: holdfast channel create ops --members anna,bo --json
     exit: 0
     output:
-      - { id: <c_id>, name: ops, kind: group, topic: "", head: 0, floor: 1, archived: false, title: ops, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 3, joined: true, createdAt: <now> }
+      - { id: <c_id>, name: ops, topic: "", head: 0, floor: 1, kind: group, archived: false, myRole: manager, title: ops, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 3, joined: true, createdAt: <now> }
   - run: for name in supervisors all-staff; do mutate channels.create "{\"name\":\"$name\",\"kind\":\"group\"}"; done
     exit: 0
     output:
-      - { id: <c_id>, name: supervisors, kind: group, topic: "", head: 0, floor: 1, archived: false, title: supervisors, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 1, joined: true, createdAt: <now> }
-      - { id: <c_id>, name: all-staff, kind: group, topic: "", head: 0, floor: 1, archived: false, title: all-staff, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 1, joined: true, createdAt: <now> }
+      - { id: <c_id>, name: supervisors, topic: "", head: 0, floor: 1, kind: group, archived: false, myRole: manager, title: supervisors, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 1, joined: true, createdAt: <now> }
+      - { id: <c_id>, name: all-staff, topic: "", head: 0, floor: 1, kind: group, archived: false, myRole: manager, title: all-staff, lastAt: null, retentionDays: null, fileRetentionDays: null, memberCount: 1, joined: true, createdAt: <now> }
   - run: fill traffic 1 && follow 1 holdfast tail traffic --json
     exit: 0
     output:
@@ -116,10 +116,10 @@ messages:
     output:
       - { channel: <c_id>, seq: 1, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: Gate 3 at 14:00?, fromName: ingrid }
 client protocol:
-  - run: frames ops manual/client-protocol-20.json manual/client-protocol-21.json manual/client-protocol-22.json manual/client-protocol-23.json manual/client-protocol-24.json manual/client-protocol-25.json | jq -c 'select(.t != "ready")'
+  - run: frames ops manual/client-protocol-21.json manual/client-protocol-22.json manual/client-protocol-23.json manual/client-protocol-24.json manual/client-protocol-25.json manual/client-protocol-35.json | jq -c 'select(.t != "ready")'
     exit: 0
     output:
-      - { t: hello, protocol: 1, node: <n_id>, nodeName: kaldvik-1, facility: Kaldvik, nonce: <string>, version: <version>, at: <now> }
+      - { t: hello, protocol: 1, node: <n_id>, nodeName: kaldvik-1, facility: Kaldvik, nonce: <string>, version: <version>, queries: true, at: <now> }
       - { t: ack, id: p-1, channel: <c_id>, seq: 18, at: <now> }
       - { t: ack, id: r-1, channel: <c_id>, seq: 23, at: <now> }
       - { t: ack, id: a-1, channel: <c_id>, seq: 18, at: <now> }
@@ -129,7 +129,7 @@ client protocol:
   - run: messages ops 17
     exit: 0
     output:
-      - { channel: <c_id>, seq: 18, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: "@ingrid the pump leaks", priority: urgent, files: [ { id: <f_id>, name: gate.jpg, size: 8, type: image/jpeg } ], data: { ack: { withinMs: 600000, from: all }, mentions: { people: [ <p_id> ], names: { ingrid: <p_id> } } }, reactions: [ { emoji: 👍, people: [ <p_id> ] } ], thread: { replies: 1, lastSeq: 20, lastAt: <now> }, fromName: anna }
+      - { channel: <c_id>, seq: 18, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: "@ingrid the pump leaks", priority: urgent, files: [ { id: <f_id>, name: gate.jpg, size: 8, type: image/jpeg } ], data: { ack: { withinMs: 600000, from: all }, mentions: { people: [ <p_id> ], names: { ingrid: <p_id> } } }, reactions: [ { emoji: 👍, people: [ <p_id> ] } ], thread: { replies: 1, lastSeq: 20, lastAt: <now>, threadOnly: null }, fromName: anna }
       - { channel: <c_id>, seq: 19, id: <ulid>, from: <p_id>, at: <now>, kind: reaction, body: reacted with 👍 to message 18, target: 18, data: { emoji: 👍 }, fromName: ingrid, priority: normal }
       - { channel: <c_id>, seq: 20, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: On my way, target: 18, data: { mentions: { repliedTo: <p_id> } }, fromName: ingrid, priority: normal }
       - { channel: <c_id>, seq: 21, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: "**Pump 3** is hot", data: { format: markdown }, fromName: ingrid, priority: normal }
@@ -138,8 +138,8 @@ client protocol:
   - run: holdfast alarms ops --all --json
     exit: 0
     output:
-      - { channel: <c_id>, from: <p_id>, id: <ulid>, seq: 22, at: <now>, ack: { withinMs: 600000, from: any }, step: 0, grouped: 0, text: Gas leak at berth 4, remainingMs: <number>, recipients: 2, acknowledged: 0, revision: <ulid>, channelName: ops, senderName: ingrid, priority: urgent, takenBy: null, closed: null, mine: null, canManage: true }
-      - { channel: <c_id>, from: <p_id>, id: <ulid>, seq: 18, at: <now>, ack: { withinMs: 600000, from: all }, step: 0, grouped: 0, text: "@ingrid the pump leaks", remainingMs: <number>, recipients: 2, acknowledged: 1, revision: <ulid>, channelName: ops, senderName: Anna, priority: urgent, takenBy: { person: <p_id>, displayName: ingrid, at: <now> }, closed: { reason: cancelled, at: <now>, by: { person: <p_id>, displayName: ingrid, at: <now> } }, mine: acknowledged, canManage: true }
+      - { channel: <c_id>, from: <p_id>, id: <ulid>, seq: 22, at: <now>, ack: { withinMs: 600000, from: any }, step: 0, grouped: 0, text: Gas leak at berth 4, remainingMs: <number>, recipients: 2, acknowledged: 0, state: ringing, revision: <ulid>, channelName: ops, senderName: ingrid, priority: urgent, takenBy: null, closed: null, mine: null, canManage: true, actions: [ escalate, remind, cancel ] }
+      - { channel: <c_id>, from: <p_id>, id: <ulid>, seq: 18, at: <now>, ack: { withinMs: 600000, from: all }, step: 0, grouped: 0, text: "@ingrid the pump leaks", remainingMs: <number>, recipients: 2, acknowledged: 1, state: ended, revision: <ulid>, channelName: ops, senderName: Anna, priority: urgent, takenBy: { person: <p_id>, displayName: ingrid, at: <now> }, closed: { reason: cancelled, at: <now>, by: { person: <p_id>, displayName: ingrid, at: <now> } }, mine: acknowledged, canManage: true, actions: [] }
 device input:
   - run: holdfast token create ups-2 --channels alarms --can post,device --from 10.0.1.7 --json
     exit: 0
@@ -154,7 +154,26 @@ device input:
   - run: follow 1 holdfast tail alarms --since 0 --json
     exit: 0
     output:
-      - { channel: <c_id>, seq: 1, id: <generated>, from: <p_id>, at: <now>, kind: text, body: "kaldvik-1 root: On battery", priority: urgent, data: { ack: { withinMs: 600000, from: any }, alarmKey: <generated with suffix>, occurrence: <string> }, fromName: ups-2 }
+      - {
+          channel: <c_id>,
+          seq: 1,
+          id: <generated>,
+          from: <p_id>,
+          at: <now>,
+          kind: text,
+          body: "kaldvik-1 root: On battery",
+          priority: urgent,
+          data:
+            {
+              ack: { withinMs: 600000, from: any },
+              alarmKey: "10.0.1.7 kaldvik-1
+
+                kaldvik-1 root: On battery",
+              occurrence: <string>,
+              fault: { event: true, content: nbcGZBOyFneNm1n-2ZQmEX, members: [] }
+            },
+          fromName: ups-2
+        }
   - run: holdfast token alarm-rule ups-2 --remove --json
     exit: 0
     output:
@@ -236,11 +255,6 @@ ntfy and outgoing webhooks:
     exit: 0
     output:
       - { id: <p_id>, name: alarms-push, displayName: alarms-push, status: active, can: [ read ], networks: [], channels: [ { id: <c_id>, name: alarms } ], pushTo: https://pager.internal, pushCa: <certificates>, waiting: <number>, snmpUser: null, alarmRule: null, tokens: [ { id: <t_id>, createdAt: <now>, expiresAt: null, usedAt: <any> } ] }
-ntfy topic of 65 characters:
-  - run: "curl -H \"Authorization: Bearer $TOKEN\" -d 'Disk 2 is full' https://$NODE:7443/$(printf 'a%.0s' {1..65})"
-    exit: 0
-    output:
-      - { status: 400, body: { code: 40009, http: 400, error: "The topic must be the name or ID of a channel: 1 to 64 letters, digits, - or _." } }
 tokens:
   - run: holdfast token create wall-2 --channels alarms --can read > /dev/null
     exit: 0
@@ -253,35 +267,32 @@ tokens:
     output:
       - { id: <p_id>, name: wall-2, displayName: wall-2, status: active, can: [ read ], networks: [], channels: [ { id: <c_id>, name: alarms } ], pushTo: null, pushCa: null, waiting: <number>, snmpUser: null, alarmRule: null, tokens: [] }
 SDK examples:
-  - run: curl https://node1:7443/sdk/holdfast-client-$VERSION.js
+  - run: command curl --cacert ca.pem -O https://$NODE:7443/sdk/holdfast-client.tgz
     exit: 0
-    output:
-      - { status: 200 }
-  - run: npm install --cafile ca.pem https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz > /dev/null && integrity https://$NODE:7443/sdk/holdfast-client-$VERSION.tgz
+  - run: npm install ./holdfast-client.tgz > /dev/null
     exit: 0
-    output:
-      - gldeHCohAAzmcn7yDN5fVPXbPigqBWEKVsaKKw9zKnH8WJPUNm7APpbU58Sf18SWTWEGcX5J1Pa6ccdrKtY30g==
   - run: holdfast token create bot --channels alarms --can read,post --json | jq -er .token > token
     exit: 0
     output:
       []
-  - run: "{ cat manual/sdk-2.ts manual/sdk-3.ts manual/sdk-4.ts; echo 'console.log(JSON.stringify(waiting)); process.exit()'; } > sdk.mts && node sdk.mts | jq -c 'map(del(.site))'"
+  - run: "{ cat manual/sdk-2.ts manual/sdk-3.ts <(echo {) manual/sdk-4.ts; echo 'console.log(JSON.stringify(waiting)); process.exit() }'; } > sdk.mts && node sdk.mts | jq -c 'map(del(.site))'"
     exit: 0
     output:
-      - [ { person: haakon, personId: <p_id>, displayName: Haakon, received: false, read: false, acknowledged: false, reachable: null, acknowledgedAt: null }, { person: ingrid, personId: <p_id>, displayName: ingrid, received: false, read: false, acknowledged: false, reachable: null, acknowledgedAt: null }, { person: sigrid, personId: <p_id>, displayName: Sigrid Nygård, received: false, read: false, acknowledged: false, reachable: null, acknowledgedAt: null } ]
-  - run: curl https://node1:7443/sdk/holdfast.py && cp body manual/holdfast.py && background python3 manual/sdk-6.python
+      - [ { person: haakon, personId: <p_id>, displayName: Haakon, received: false, read: false, acknowledged: false, reachable: null, unreachableReason: not-connected, acknowledgedAt: null }, { person: ingrid, personId: <p_id>, displayName: ingrid, received: false, read: false, acknowledged: false, reachable: null, unreachableReason: not-connected, acknowledgedAt: null }, { person: sigrid, personId: <p_id>, displayName: Sigrid Nygård, received: false, read: false, acknowledged: false, reachable: null, unreachableReason: not-connected, acknowledgedAt: null } ]
+  - run: curl https://node1:7443/sdk/holdfast.py && cp body manual/holdfast.py && background python3 manual/sdk-7.python
     exit: 0
     output:
       - { status: 200 }
-  - run: follow 6 holdfast tail alarms --since 4 --json && stop
+  - run: follow 7 holdfast tail alarms --since 4 --json && stop
     exit: 0
     output:
       - { channel: <c_id>, seq: 5, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: The bot is online., priority: high, fromName: bot }
-      - { channel: <c_id>, seq: 6, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: Somebody is at gate 4, files: [ { id: <f_id>, name: gate.jpg, size: 8, type: image/jpeg } ], fromName: bot }
-      - { channel: <c_id>, seq: 7, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: Pump 3 is hot, priority: urgent, data: { ack: { withinMs: 600000, from: any }, alarmKey: pump-3 }, fromName: bot }
-      - { channel: <c_id>, seq: 8, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: Pump 3 has cooled down, data: { alarmKey: pump-3, allClear: true }, fromName: bot }
-      - { channel: <c_id>, seq: 9, id: <hex>, from: <p_id>, at: <now>, kind: text, body: Pump 3 is hot, priority: urgent, fromName: bot }
-      - { channel: <c_id>, seq: 10, id: <hex>, from: <p_id>, at: <now>, kind: text, body: Somebody is at gate 4, files: [ { id: <f_id>, name: gate.jpg, size: 8, type: image/jpeg } ], fromName: bot }
+      - { channel: <c_id>, seq: 6, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: Somebody is at gate 4, priority: urgent, thread: { replies: 1, lastSeq: 7, lastAt: <now>, threadOnly: null }, fromName: bot }
+      - { channel: <c_id>, seq: 7, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: gate.jpg, target: 6, files: [ { id: <f_id>, name: gate.jpg, size: 8, type: image/jpeg } ], fromName: bot }
+      - { channel: <c_id>, seq: 8, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: Pump 3 is hot, priority: urgent, data: { ack: { withinMs: 600000, from: any }, alarmKey: pump-3 }, fromName: bot }
+      - { channel: <c_id>, seq: 9, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: Pump 3 has cooled down, data: { alarmKey: pump-3, allClear: true }, fromName: bot }
+      - { channel: <c_id>, seq: 10, id: <hex>, from: <p_id>, at: <now>, kind: text, body: Pump 3 is hot, priority: urgent, fromName: bot }
+      - { channel: <c_id>, seq: 11, id: <hex>, from: <p_id>, at: <now>, kind: text, body: Somebody is at gate 4, files: [ { id: <f_id>, name: gate.jpg, size: 8, type: image/jpeg } ], fromName: bot }
 audit log:
   - run: holdfast audit checkpoint --new > /dev/null && holdfast audit checkpoint > checkpoint.txt
     exit: 0

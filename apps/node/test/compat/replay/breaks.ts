@@ -1,0 +1,13 @@
+/** The results of the latest release that this version changes on purpose. Empty this list when you record a new release. */
+import type { Json } from './recordings.ts'
+
+export interface Break {
+  scenario: string
+  case: string
+  /** A quotation of the step in CHANGELOG.md that tells the authors of programs what to change. */
+  changelog: string
+  /** The new values, by their path in the case's results. */
+  now: Record<string, Json>
+}
+
+export const breaks: Break[] = []
