@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Release, releases } from '../../apps/node/test/compat/release-build.ts'
+import { latestRelease } from '../../apps/node/test/compat/release-build.ts'
 import { pinnedNode, repoRoot } from '../test/programs.ts'
 import { checkOutRelease } from '../test/release-checkout.ts'
 
@@ -21,10 +21,9 @@ export const current: Build = {
   folder: join(repoRoot, '.appliance/out'),
 }
 
-const previousRelease = releases.find(({ version }) => version === '0.4.0') as Release
 export const previous: Build = {
-  ...previousRelease,
-  folder: join(repoRoot, '.tools/release-images', previousRelease.version),
+  ...latestRelease,
+  folder: join(repoRoot, '.tools/release-images', latestRelease.version),
 }
 
 export const imageOf = ({ folder, version }: Build): string =>
@@ -42,7 +41,7 @@ export function buildCurrent(): void {
 export async function buildPrevious(): Promise<void> {
   if (existsSync(previous.folder)) return
   const source = `${previous.folder}.source`
-  using checkout = await checkOutRelease(previousRelease, source)
+  using checkout = await checkOutRelease(latestRelease, source)
   checkout.build('oci')
   checkout.build('chart')
   renameSync(join(source, '.appliance/out'), previous.folder)

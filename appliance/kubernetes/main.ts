@@ -7,7 +7,7 @@ import { StepError, step } from '../../scripts/lib/run.mjs'
 import { buildCurrent, buildPrevious } from './builds.ts'
 import { checkMachine, runInCluster, startCluster, stopCluster } from './cluster.ts'
 
-const help = `npm run kubernetes -- build            builds the images and charts of this version and of 0.4.0
+const help = `npm run kubernetes -- build            builds the images and charts of this version and of the latest release
 npm run kubernetes -- up               starts a cluster, which runs until \`down\`
 npm run kubernetes -- run COMMAND…     runs a command as a client on the cluster's LAN
 npm run kubernetes -- machine COMMAND… runs a command on the Kubernetes node

@@ -1,4 +1,7 @@
-/** The real image of 0.3.0, the last release without Secure Boot and TPM support, updates to this version. */
+/**
+ * The real image of 0.3.0 updates to this version, because a single node may skip releases. It is the last release without
+ * Secure Boot and TPM support, so its disk also needs a new boot loader.
+ */
 import { existsSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'

@@ -52,9 +52,6 @@ const quickIntegration = [
 export const fullOnly = [
   // They build the product or an earlier release.
   'apps/node/test/compat/edge-update.integration.test.ts',
-  'apps/node/test/compat/node-jobs.integration.test.ts',
-  'apps/node/test/compat/old-command.integration.test.ts',
-  'apps/node/test/compat/old-sdk.integration.test.ts',
   'apps/node/test/compat/relay-gateway-update.integration.test.ts',
   'apps/node/test/integration/npm-install.integration.test.ts',
   // It needs 2 more browsers.

@@ -5,13 +5,12 @@ import { Recipient } from './recipient.ts'
 import { isConfirmed, Traffic } from './traffic.ts'
 import { until } from './until.ts'
 
-/** The steps of 0.4.0: set up the first pod through port forwarding, create the cluster there, and add each other pod. */
+/** The steps without a set-up Secret: set up the first pod through port forwarding, create the cluster there, and add each other pod. */
 async function formCluster(installation: Installation): Promise<void> {
   await installation.rolledOut()
   await using _forwarding = await installation.forwardPort('holdfast-0')
   await installation.setUp('holdfast-0')
-  // The browser of 0.4.0 chose the pod's IP address, which does not survive the upgrade.
-  const address = await installation.kubectl('get', 'pod', 'holdfast-0', '--output=jsonpath={.status.podIP}')
+  const address = `holdfast-0.holdfast-nodes.${installation.namespace}.svc`
   await installation.shell(`holdfast cluster create --address ${address} --password-file password`)
   await until('a writable cluster', () => installation.shell('holdfast cluster status'))
   for (const pod of ['holdfast-1', 'holdfast-2']) await addByHand(installation, pod)
@@ -51,7 +50,8 @@ async function expectOnline(installation: Installation, version: string): Promis
 
 test(`an upgrade from the chart of ${previous.version} under load loses no confirmed message or alarm`, async () => {
   const installation = new Installation('upgrade')
-  await installation.manual('Install', { build: previous, only: /^(ctr|helm install) / })
+  await installation.manual('Install', { build: previous, only: /^ctr / })
+  await installation.manual('Set up by hand', { build: previous, only: /^helm install / })
   await formCluster(installation)
   await installation.login()
   await expectOnline(installation, previous.version)
@@ -59,7 +59,6 @@ test(`an upgrade from the chart of ${previous.version} under load loses no confi
   const recipient = await Recipient.connect(installation, traffic)
 
   await installation.manual('Install', { only: /^ctr / })
-  // The pods of 0.4.0 close their ports at once, so refused connections are only reported.
   const { sent, lost, duplicated } = await traffic.during(async () => {
     await installation.manual('Update', { only: /^helm upgrade / })
     await installation.rolledOut()
@@ -68,10 +67,7 @@ test(`an upgrade from the chart of ${previous.version} under load loses no confi
   expect({ lost, duplicated }).toEqual({ lost: [], duplicated: [] })
   await recipient.expectShown(sent)
   await expectOnline(installation, current.version)
-  const addresses = async () => (await installation.whole(3)).members.map(({ address }) => address)
-  await until('stable addresses', async () =>
-    (await addresses()).every((address) => address?.endsWith('.svc')),
-  )
+  await installation.whole(3)
 
   await replaceByHand(installation, traffic)
   await installation.shell(`helm uninstall holdfast -n ${installation.namespace} --wait`)

@@ -1,18 +1,10 @@
 /** The real programs of earlier releases, for test files. */
-import semver from 'semver'
 import { beforeAll } from 'vitest'
-import { version as currentVersion } from '../../src/platform/version.ts'
-import { isTooOld } from '../../src/platform/version-window.ts'
 import type { NodeOptions } from '../harness.ts'
 import { type BuiltRelease, buildRelease, type Release, releases } from './release-build.ts'
 
 /** A hang guard for one uncached build, which downloads its packages. */
 const buildGuardMs = 30 * 60_000
-
-/** The earlier releases that may run in one facility with this version, oldest first. */
-export const releasesWithinSkew = releases.filter(
-  ({ version }) => !isTooOld(version, currentVersion) && semver.lt(version, currentVersion),
-)
 
 export function releaseOf(version: string): Release {
   const release = releases.find((each) => each.version === version)

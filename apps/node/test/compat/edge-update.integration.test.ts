@@ -1,4 +1,4 @@
-/** An earlier release's real core and edge node are updated to this version one at a time, each during an outage. */
+/** The latest release's real core and edge node are updated to this version one at a time, each during an outage. */
 
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -7,11 +7,12 @@ import { bodiesAt, courierWith, startEdge } from '../edge-harness.ts'
 import { eventually, ownerName, startNode } from '../harness.ts'
 import { nextId } from '../raw-client.ts'
 import { tempFolder } from '../terminal.ts'
-import { releasesWithinSkew, runBy, useRelease } from './built-releases.ts'
+import { runBy, useRelease } from './built-releases.ts'
+import { latestRelease as release } from './release-build.ts'
 
 const guardMs = 600_000
 
-describe.each(releasesWithinSkew)('from $version', (release) => {
+describe(`from ${release.version}`, () => {
   const built = useRelease(release)
 
   test.each([

@@ -1,4 +1,4 @@
-/** An earlier release's real core, relay and gateway are updated to this version, in both orders. */
+/** The latest release's real core, relay and gateway are updated to this version, in both orders. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -6,7 +6,8 @@ import { version } from '../../src/platform/version.ts'
 import { bodiesAt, startEdge } from '../edge-harness.ts'
 import { eventually, startNode, type TestNode } from '../harness.ts'
 import { tempFolder } from '../terminal.ts'
-import { releasesWithinSkew, runBy, useRelease } from './built-releases.ts'
+import { runBy, useRelease } from './built-releases.ts'
+import { latestRelease as release } from './release-build.ts'
 
 const guardMs = 600_000
 
@@ -22,7 +23,7 @@ async function gatewayEnvironment(core: TestNode) {
   return { HOLDFAST_GATEWAY_CODE_FILE: file }
 }
 
-describe.each(releasesWithinSkew)('from $version', (release) => {
+describe(`from ${release.version}`, () => {
   const built = useRelease(release)
 
   test.each(['first', 'last'])(

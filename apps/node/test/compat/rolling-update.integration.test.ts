@@ -1,26 +1,19 @@
-/** A cluster of an earlier release's real nodes is updated to this version, one node at a time, under writes. */
+/** A cluster of the latest release's real nodes is updated to this version, one node at a time, under writes. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
 import { version } from '../../src/platform/version.ts'
-import { supports } from '../../src/state/feature-gates.ts'
 import { startCluster } from '../cluster-harness.ts'
 import { bodiesAt } from '../edge-harness.ts'
 import { eventually, ownerName } from '../harness.ts'
 import { readNodeViews } from '../node-views.ts'
-import { releasesWithinSkew, runBy, useRelease } from './built-releases.ts'
-import type { Release } from './release-build.ts'
+import { runBy, useRelease } from './built-releases.ts'
+import { latestRelease as release } from './release-build.ts'
 
 const messagesPerStep = 10
 const pauseMs = 100
 const guardMs = 600_000
 
-// CI updates from the previous release.
-for (const release of releasesWithinSkew)
-  describe(`from ${release.version}`, { tags: release === releasesWithinSkew.at(-1) ? [] : ['full'] }, () =>
-    testUpdateFrom(release),
-  )
-
-function testUpdateFrom(release: Release): void {
+describe(`from ${release.version}`, () => {
   const built = useRelease(release)
 
   test('3 nodes are updated one at a time, and no acknowledged write is lost', {
@@ -72,7 +65,7 @@ function testUpdateFrom(release: Release): void {
 
     const recipient = await first.newPerson()
     const duty = await first.newChannel([recipient])
-    /** The rules for these operations change between releases, and an ungated change would alter the state chain. */
+    /** Both versions must apply these operations alike, or their state chains differ. */
     const useAlarms = async (updated: number) => {
       const [sender, answerer] = [await first.connect(first.owner), await first.connect(recipient)]
       const ack = { withinMs: 3_600_000, from: 'any' }
@@ -81,9 +74,9 @@ function testUpdateFrom(release: Release): void {
       const { seq, id: shown } = await sender.say(duty, '72 C', { ack, alarmKey })
       await sender.say(duty, '118 C', { ack: { ...ack, from: 'all', rollCall: true }, alarmKey })
       await client.perform({ t: 'edit', channel: duty, seq, body: '73 C' })
+      // The text has changed since, so the acknowledgement is rejected.
       answerer.send({ t: 'acknowledge', channel: duty, id: alarmKey, seq, shown })
-      const checksRevision = updated === nodes.length || supports(release.version, 'alarmLifecycle')
-      await answerer.next(checksRevision ? 'error' : 'ack', ({ id }) => id === alarmKey)
+      await answerer.next('error', ({ id }) => id === alarmKey)
       await sender.say(duty, 'Normal', { alarmKey, allClear: true })
       for (const node of nodes)
         await expect
@@ -114,4 +107,4 @@ function testUpdateFrom(release: Release): void {
       expect(await api.audit.verify.mutate()).toMatchObject({ ok: true })
     }
   })
-}
+})
