@@ -11,8 +11,7 @@ export const minute = 60_000
 export const any = { withinMs: minute, from: 'any' }
 export const rollCall = { ...any, from: 'all', rollCall: true }
 
-/** @param version of the core */
-export function facility(version = '0.5.0') {
+export function facility() {
   const machine = new TestMachine().setUp().populate()
   onTestFinished(() => machine[Symbol.dispose]())
   const sql = (text) => {
@@ -21,8 +20,7 @@ export function facility(version = '0.5.0') {
   }
   sql(`INSERT INTO setting (key, value, updatedAt) VALUES ('alarms.sender', '"${idOf('p', cara)}"', 0);
     UPDATE person SET kind = 'service' WHERE no IN (${anna}, ${cara});
-    UPDATE person SET can = 'post read' WHERE no = ${anna};
-    UPDATE node SET version = '${version}'`)
+    UPDATE person SET can = 'post read' WHERE no = ${anna}`)
   const rows = AlarmRows.of(machine.db)
   const overlay = () =>
     new QueuedAlarms({
@@ -49,6 +47,8 @@ export function facility(version = '0.5.0') {
   const alarm = ({ channelNo, seq }) => rows.ofMessage(channelNo, seq)
   return {
     ...{ machine, rows, overlay, sql, perform, send, alarm },
+    /** Leaves the alarms' rows as the rules of 0.4.0 wrote them. */
+    dropStates: () => sql('UPDATE alarm SET state = NULL, fault = NULL, earlier = NULL'),
     wait: (ms) => {
       now += ms
     },

@@ -60,9 +60,8 @@ test('a target outlasts the membership of an administrator who has set it up, bu
   expect(pauseOf(site.directory, own, leads)).toBe('author-cannot-post')
 })
 
-test.each(['0.4.0', '0.5.0'])('both channels are told of a removed target from 0.5.0 on: %s', (version) => {
+test('both channels are told of a removed target', () => {
   using site = new SourceSite()
-  site.setVersion(version)
   const [gas, leads] = [
     site.channel('gas', { members: [helpdesk.id] }),
     site.channel('leads', { kind: 'announcement' }),
@@ -84,16 +83,17 @@ test.each(['0.4.0', '0.5.0'])('both channels are told of a removed target from 0
     ['Unanswered alarms of #gas no longer escalate to this channel.'],
     [],
   ]
-  expect(notices).toEqual(version === '0.4.0' ? [[], [], []] : expected)
+  expect(notices).toEqual(expected)
 })
 
-test('a target of 0.4.0 pauses only in an announcement channel in which no manager may post', () => {
+test('a target without an author pauses only in an announcement channel in which no manager may post', () => {
   const pauses = ['announcement', 'group'].map((kind) => {
     using site = new SourceSite()
-    site.setVersion('0.4.0')
     const { all, own, pause } = escalated(site, kind)
-    expect(site.directory.settings.get(`alarms.policy.${own}`).authors).toEqual({ [all]: { from: 1 } })
-    site.setVersion('0.5.0')
+    const key = `alarms.policy.${own}`
+    const sql = "UPDATE setting SET value = json_set(value, '$.authors', json(?)) WHERE key = ?"
+    site.db.prepare(sql).run(JSON.stringify({ [all]: { from: 1 } }), key)
+    site.directory.refresh('setting', key)
     const before = pause()
     remove(site, all)
     return [before, pause()]

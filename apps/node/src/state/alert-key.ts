@@ -1,6 +1,4 @@
-import { alertKey } from '@holdfast/api/contract/alerts'
-import type { Directory } from './directory.ts'
-import { coreSupports } from './feature-gates.ts'
+import type { alertKey } from '@holdfast/api/contract/alerts'
 
 type Subject = Parameters<typeof alertKey>[0]
 
@@ -10,9 +8,3 @@ const legacyFacilityCodes =
 /** `alertKey` of version 0.3, which knows fewer facility-wide alerts. */
 export const legacyAlertKey = ({ node, code }: Subject): string =>
   legacyFacilityCodes.test(code) ? code : `${node} ${code}`
-
-/** The key of a mute or notification record. All core nodes must agree on it. */
-export function storedAlertKey(directory: Directory, alert: Subject): string {
-  const feature = alert.code.startsWith('device-session-ending:') ? 'sessionAlerts' : 'alertAlarms'
-  return coreSupports(directory, feature) ? alertKey(alert) : legacyAlertKey(alert)
-}

@@ -10,7 +10,6 @@ import type Database from 'better-sqlite3'
 import { alertChannelIds, isBuiltIn } from './built-in-programs.ts'
 import { may } from './conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from './directory.ts'
-import { coreSupports } from './feature-gates.ts'
 import { assignedChannels, isSource } from './program-channels.ts'
 
 /** The channels to which someone with the right has connected a program. */
@@ -77,6 +76,6 @@ export class SourceMarks {
         .filter((program) => connectedChannels(directory, program).some(({ id }) => id === channel.id))
         .map((program) => sourceKindOf(directory, program)),
     )
-    return source && coreSupports(directory, 'sourceGuard') ? { source } : {}
+    return source ? { source } : {}
   }
 }

@@ -17,7 +17,6 @@ import { allowed } from '@holdfast/api/contract/policy'
 import { isAlertSender } from '../built-in-programs.ts'
 import { admit, factsOf, type Participant } from '../conversation.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from '../operations/codec.ts'
 import { type Alarm, type AlarmSource, type Audience, isAnswerable, senderIdOf } from './alarm.ts'
 import type { AlarmRows } from './alarm-rows.ts'
@@ -45,14 +44,7 @@ export function admitParticipant(
 ): Participant {
   const channel = directory.channelsByNo.get(channelNo)
   // `admitTarget` decides, because an owner may delete a closed escalation in any channel.
-  if (
-    name === 'delete' &&
-    !queued &&
-    channel &&
-    person?.role === 'owner' &&
-    coreSupports(directory, 'linkedCopies')
-  )
-    return { channel, person }
+  if (name === 'delete' && !queued && channel && person?.role === 'owner') return { channel, person }
   if (name !== 'reopenAlarm') return admit(operations[name].permission, channel, person)
   if (channel && person?.id === directory.settings.get('alarms.sender')) return { channel, person }
   throw new HoldfastError('forbidden', msg`Only the node itself may reopen an alarm.`)
@@ -63,16 +55,11 @@ export const canAnswer = (person: PersonRecord | undefined): boolean =>
 
 /** The members of a channel whom an alarm asks, as a test that does not list them. */
 export function askedMembers(directory: Directory, channelNo: number): Pick<ReadonlySet<number>, 'has'> {
-  const checksRole = coreSupports(directory, 'alarmLifecycle')
   const members = directory.channelsByNo.get(channelNo)?.members
   return {
     has(personNo) {
       const person = members?.has(personNo) ? directory.peopleByNo.get(personNo) : undefined
-      return (
-        person !== undefined &&
-        canAnswer(person) &&
-        (!checksRole || allowed('frame.acknowledge', person.role))
-      )
+      return person !== undefined && canAnswer(person) && allowed('frame.acknowledge', person.role)
     },
   }
 }
@@ -91,8 +78,8 @@ export const isAwaited = (
   personNo: number,
 ): boolean => ack.rollCall === true || members.has(personNo)
 
-export const followsMembers = (directory: Directory, { ack, closed, state }: Alarm): boolean =>
-  (closed === null || state === 'cleared') && ack.from === 'any' && coreSupports(directory, 'alarmLifecycle')
+export const followsMembers = ({ ack, closed, state }: Alarm): boolean =>
+  (closed === null || state === 'cleared') && ack.from === 'any'
 
 /** An unacknowledged alarm for anyone waits for the channel's current members. The others have a stored list. */
 export const recipientsOf = (
@@ -100,7 +87,7 @@ export const recipientsOf = (
   directory: Directory,
   alarm: Alarm,
 ): readonly number[] =>
-  followsMembers(directory, alarm)
+  followsMembers(alarm)
     ? audienceOf(directory)
         .members(alarm.channelNo)
         .filter((no) => no !== alarm.senderNo)
@@ -126,8 +113,7 @@ export function observedSource(directory: Directory, alarm: Alarm): SourceFacts 
   // The test alarm of a delivery rule has no key, and no all-clear follows it.
   const isAlert = alarm.alarmKey !== null && isAlertSender(directory, senderIdOf(alarm))
   if (!isAlert && !isHeartbeatAlarm(directory, alarm)) return {}
-  if (alarm.clearedAt !== null || stateOf(alarm) === 'ended' || !coreSupports(directory, 'sourceGuard'))
-    return {}
+  if (alarm.clearedAt !== null || stateOf(alarm) === 'ended') return {}
   return { source: isAlert ? 'alerts' : 'equipment' }
 }
 

@@ -1,11 +1,9 @@
 /**
- * The changes of an alarm that do not depend on the release: answers, revisions and escalations. They use no clock and no database:
- * the state machine runs them on its rows, and a site on an `AlarmOverlay`. alarm-access.ts has the permissions.
- *
- * legacy/rules-0.4.ts also runs this code, so a change of its results needs a version gate.
+ * Answers, revisions and escalations of an alarm. They use no clock and no database: the state machine runs them on its rows, and a
+ * site on an `AlarmOverlay`. alarm-access.ts has the permissions.
  */
 
-import type { AckRequest, CloseReason } from '@holdfast/api/contract/alarm-state'
+import type { AckRequest, AlarmState, CloseReason } from '@holdfast/api/contract/alarm-state'
 import { lru } from '../../platform/lru.ts'
 import type { Directory } from '../directory.ts'
 import {
@@ -25,11 +23,11 @@ import {
   isReopened,
   newAlarm,
   type Reply,
-  type Rules,
   reopenId,
   revisionId,
 } from './alarm.ts'
 import { askedMembers, audienceOf, isAwaited, recipientsOf } from './alarm-access.ts'
+import { hasPaused, nextState, stateOf } from './alarm-states.ts'
 
 const maxLastMissing = 1000
 /**
@@ -38,7 +36,7 @@ const maxLastMissing = 1000
  */
 const lastMissing = lru<string, number>(maxLastMissing)
 
-export abstract class AlarmActions implements Rules {
+export abstract class AlarmActions {
   protected readonly store: AlarmStore
   protected readonly directory: Directory
   readonly #audience: Audience
@@ -49,22 +47,27 @@ export abstract class AlarmActions implements Rules {
     this.#audience = audienceOf(directory)
   }
 
-  abstract joinData(message: AlarmMessage): ReturnType<Rules['joinData']>
-  abstract post(message: AlarmMessage): string | undefined
-  abstract edit(id: string, edit: AlarmEdit): void
   /** The `state` to store with a changed alarm. */
-  protected abstract stateFor(alarm: Alarm): Alarm['state']
+  #stateFor(alarm: Alarm): AlarmState {
+    const { channelsByNo, settings } = this.directory
+    const stored = alarm.state === null && this.store.get(alarm.id)
+    const { clearing } = settings.get(`alarms.policy.${channelsByNo.get(alarm.channelNo)?.id}`)
+    return nextState(alarm, alarm.state ?? (stored ? stateOf(stored) : 'ringing'), Boolean(clearing))
+  }
 
   protected update(alarm: Alarm, event: AlarmEvent, personNo?: number): void {
-    this.store.update({ ...alarm, state: this.stateFor(alarm) }, event, personNo)
+    this.store.update({ ...alarm, state: this.#stateFor(alarm) }, event, personNo)
   }
 
   /** Whether a revision gets a new deadline. A running one is never postponed, but people who answered before it passed get their time again. */
-  protected restartsDeadline(alarm: Alarm, at: number): boolean {
+  #restartsDeadline(alarm: Alarm, at: number): boolean {
+    // People whose answers no longer count get the whole time again. A flapping panel cannot postpone a roll call that nobody answers.
+    if (alarm.ack.rollCall === true && (alarm.taken !== null || hasPaused(alarm, at))) return true
     const hasPassed = dueStepOf(alarm) > 0 || at - (alarm.reportedAt ?? alarm.at) > alarm.ack.withinMs
     return alarm.closed !== null || (alarm.taken !== null && hasPassed)
   }
 
+  /** Also records a late acknowledgement. @returns false for a repeated one */
   acknowledge(id: string, acknowledgement: Acknowledgement, { answer, isOutdated }: Reply = {}): boolean {
     const alarm = this.store.get(id)
     if (alarm === undefined) return false
@@ -80,6 +83,7 @@ export abstract class AlarmActions implements Rules {
     return true
   }
 
+  /** @returns false for a retry, or if the alarm is closed */
   remind(id: string, reminderId: string): boolean {
     const alarm = this.store.get(id)
     if (alarm === undefined || alarm.closed !== null || alarm.reminderId === reminderId) return false
@@ -87,6 +91,7 @@ export abstract class AlarmActions implements Rules {
     return true
   }
 
+  /** Asks again for a taken alarm. @returns false unless `clientId` is its current `reopenId` */
   reopen(id: string, clientId: string, at: number): boolean {
     const alarm = this.store.get(id)
     if (!alarm?.closed || !isClearable(alarm) || clientId !== reopenId(alarm)) return false
@@ -95,6 +100,7 @@ export abstract class AlarmActions implements Rules {
     return true
   }
 
+  /** A person's all-clear. @returns false unless the alarm `isClearable` */
   markCleared(id: string, at: number, by: number | null): boolean {
     const alarm = this.store.get(id)
     if (alarm === undefined || !isClearable(alarm)) return false
@@ -103,6 +109,7 @@ export abstract class AlarmActions implements Rules {
     return true
   }
 
+  /** Closes an alarm and its escalations. @returns false if it was not open */
   close(id: string, reason: CloseReason, at: number, by: number | null): boolean {
     const alarm = this.store.get(id)
     if (alarm === undefined || alarm.closed !== null) return false
@@ -112,6 +119,7 @@ export abstract class AlarmActions implements Rules {
     return true
   }
 
+  /** Closes an acknowledged alarm whose missing recipients can no longer answer. */
   closeIfComplete(alarm: Alarm, at: number): void {
     if (alarm.taken !== null && this.#isComplete(alarm)) this.close(alarm.id, 'acknowledged', at, null)
   }
@@ -124,7 +132,7 @@ export abstract class AlarmActions implements Rules {
       ...{ copiedRevision: escalates?.revision ?? null, escalatedHelp: escalates?.help ?? null },
       ...fields,
     }
-    this.store.create({ ...alarm, state: this.stateFor(alarm) }, this.#members(alarm))
+    this.store.create({ ...alarm, state: this.#stateFor(alarm) }, this.#members(alarm))
     // A site forwards urgent messages first, so an escalation may precede its alarm.
     for (const escalation of escalates ? [alarm] : this.store.escalationsOf(id)) this.#link(escalation)
     // The repeats of 1 fault must not crowd other alarms off a pager.
@@ -158,7 +166,7 @@ export abstract class AlarmActions implements Rules {
     this.store.removeAcknowledgements(alarm.id)
     this.addRecipients(alarm)
     this.update(
-      this.restartsDeadline(alarm, at)
+      this.#restartsDeadline(alarm, at)
         ? { ...revised, timer: revisionId(revised), ...(!keepsSteps && { step: 0, escalatedEarly: null }) }
         : revised,
       revised.handedBack ? 'handed-back' : isReopened(revised) ? 'reopened' : 'revised',

@@ -3,7 +3,6 @@ import { alarmId } from '@holdfast/api/contract/alarm-state'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { alarmDataSchema } from '@holdfast/api/contract/operations'
 import type { Directory } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from '../operations/codec.ts'
 import type { AlarmMessage } from './alarm.ts'
 import type { AlarmRows } from './alarm-rows.ts'
@@ -31,15 +30,12 @@ export function alarmMessageOf(
 ): AlarmMessage | null {
   const { data, channelNo, personNo, clientId, priority } = operation
   if (data?.ack === undefined && data?.alarmKey === undefined) return null
-  // 0.4.0 does not read `fault`.
-  const isCurrent = coreSupports(directory, 'alarmStates')
-  const fields = alarmDataSchema.safeParse(isCurrent ? data : { ...data, fault: undefined }).data
+  const fields = alarmDataSchema.safeParse(data).data
   const sender = directory.peopleByNo.get(personNo)
   if (fields === undefined || sender === undefined) return null
   const { ack, escalates } = fields
-  const hasLifecycle = coreSupports(directory, 'alarmLifecycle')
-  const isRollCall = hasLifecycle && ack?.rollCall === true && ack.from === 'all'
-  const revision = (hasLifecycle && escalates?.revision) || (escalates?.id ?? '')
+  const isRollCall = ack?.rollCall === true && ack.from === 'all'
+  const revision = escalates?.revision || (escalates?.id ?? '')
   // The core may have grouped the messages differently from the site that escalated them.
   const original = escalates && (rows.ofRef({ ...escalates, id: revision }) ?? rows.ofRef(escalates))
   return {

@@ -5,7 +5,6 @@ import type { AlarmOperation } from '@holdfast/api/contract/permissions/alarms'
 import { firstReadable, isMember, type Participant } from '../conversation.ts'
 import type { Directory } from '../directory.ts'
 import { matches, subjectOf } from '../duty/silences.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { type Alarm, type AlarmSource, dueStepOf, isAnswerable } from './alarm.ts'
 import { operationRefusal } from './alarm-access.ts'
 import {
@@ -49,15 +48,11 @@ export function offeredActions(
   const isCurrent =
     stateOf(alarm) !== 'ended' || (facts.text !== '' && now - (closed?.at ?? 0) < correctionMs)
   if (!isCurrent) return facts.canClear ? ['clear'] : []
-  if (mine !== null && ack.from === 'all' && isAnswerable(alarm) && coreSupports(directory, 'alarmLifecycle'))
-    actions.push('help')
+  if (mine !== null && ack.from === 'all' && isAnswerable(alarm)) actions.push('help')
   if (facts.canClear) actions.push('clear')
-  const interventions: AlarmAction[] = []
-  if (may('handBackAlarm') && offersHandBack(context, alarm, { channel, person }))
-    interventions.push('handBack')
-  if (may('escalateAlarm') && offersEscalation(context, alarm, facts)) interventions.push('escalate')
-  if (may('markSafe') && acceptsSightings(alarm)) interventions.push('markSafe')
-  if (interventions.length > 0 && coreSupports(directory, 'alarmActions')) actions.push(...interventions)
+  if (may('handBackAlarm') && offersHandBack(context, alarm, { channel, person })) actions.push('handBack')
+  if (may('escalateAlarm') && offersEscalation(context, alarm, facts)) actions.push('escalate')
+  if (may('markSafe') && acceptsSightings(alarm)) actions.push('markSafe')
   if (facts.shelveKey !== undefined && closed?.reason !== 'cancelled' && isMember(channel, alarm.senderNo)) {
     const silences = directory.settings.get(`alarms.silences.${channel.id}`)
     const isSilenced = silences.some((each) => each.until > now && matches(each, subjectOf(alarm)))

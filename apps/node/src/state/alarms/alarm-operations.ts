@@ -9,22 +9,14 @@ import type { OperationFrame } from '@holdfast/api/contract/operations'
 import type { Participant } from '../conversation.ts'
 import type { Directory } from '../directory.ts'
 import type { Operation } from '../operations/codec.ts'
-import {
-  type Alarm,
-  type AlarmSource,
-  covers,
-  dueStepOf,
-  isAnswerable,
-  type Rules,
-  revisionOf,
-} from './alarm.ts'
+import { type Alarm, type AlarmSource, covers, dueStepOf, isAnswerable, revisionOf } from './alarm.ts'
 import { canAnswer, canManageAlarm } from './alarm-access.ts'
 import { ringsOnce } from './alarm-states.ts'
-import { OperatorActions } from './operator-actions.ts'
+import type { OperatorActions } from './operator-actions.ts'
 
 export interface OperationContext extends Participant {
   source: AlarmSource
-  rules: Rules
+  rules: OperatorActions
   directory: Directory
   at: number
   /** Name of the edge node that forwarded the operation. */
@@ -43,16 +35,15 @@ export function performOnAlarm(operation: Operation, alarm: Alarm, context: Oper
   const { name, clientId } = operation
   const { rules, at, person } = context
   if (name === 'remind') return rules.remind(alarm.id, clientId)
-  if (name === 'reopenAlarm') return rules.reopen?.(alarm.id, clientId, at) === true
+  if (name === 'reopenAlarm') return rules.reopen(alarm.id, clientId, at)
   if (name === 'cancelAlarm') return rules.close(alarm.id, 'cancelled', at, person.no)
   if (name === 'clearAlarm') {
-    const isNew = rules.markCleared?.(alarm.id, at, person.no) === true
+    const isNew = rules.markCleared(alarm.id, at, person.no)
     if (isNew || alarm.closed !== null) return isNew
     throw conflict(msg`Acknowledge this alarm before you mark it as cleared.`)
   }
-  if (!(rules instanceof OperatorActions)) throw conflict(msg`A core node is too old for this action.`)
   const perform = name === 'handBackAlarm' ? handBack : name === 'escalateAlarm' ? escalate : markSafe
-  return perform(operation, alarm, context, rules)
+  return perform(operation, alarm, context)
 }
 
 /** Handing back or escalating an escalation acts on its original. Undefined: this edge node does not replicate that. */
@@ -80,15 +71,10 @@ export const canEscalate = (alarm: Alarm): boolean =>
 export const acceptsSightings = ({ ack, closed }: Alarm): boolean =>
   ack.rollCall === true && (closed === null || closed.reason === 'acknowledged')
 
-type Perform = (
-  operation: Operation,
-  alarm: Alarm,
-  context: OperationContext,
-  rules: OperatorActions,
-) => boolean
+type Perform = (operation: Operation, alarm: Alarm, context: OperationContext) => boolean
 
-const handBack: Perform = ({ clientId }, target, context, rules) => {
-  const { source, directory, person, at } = context
+const handBack: Perform = ({ clientId }, target, context) => {
+  const { source, rules, directory, person, at } = context
   const alarm = originalOf(source, target)
   if (alarm === undefined || alarm.closed === null || alarm.handedBack?.id === clientId) return false
   if (!canBeHandedBack(source, alarm) || directory.channelsByNo.get(alarm.channelNo)?.archivedAt !== null)
@@ -102,7 +88,7 @@ const handBack: Perform = ({ clientId }, target, context, rules) => {
   return true
 }
 
-const escalate: Perform = ({ clientId, data }, target, { source, person, at }, rules) => {
+const escalate: Perform = ({ clientId, data }, target, { source, rules, person, at }) => {
   const alarm = originalOf(source, target)
   if (alarm === undefined || alarm.escalatedEarly?.id === clientId) return false
   if (!canEscalate(alarm) || target.closed !== null)
@@ -114,7 +100,7 @@ const escalate: Perform = ({ clientId, data }, target, { source, person, at }, r
   return true
 }
 
-const markSafe: Perform = ({ data }, alarm, { source, directory, person: leader, at, site }, rules) => {
+const markSafe: Perform = ({ data }, alarm, { source, rules, directory, person: leader, at, site }) => {
   const { person: personId = '', remove, endsHelp, shown = revisionOf(alarm) } = data as Fields<'markSafe'>
   const person = directory.people.get(personId)
   if (person === undefined || !source.recipients(alarm.id).includes(person.no))

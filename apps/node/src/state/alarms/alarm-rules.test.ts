@@ -218,14 +218,13 @@ test("a member may shelve for 12 hours, unless the channel forbids it, and canno
 })
 
 test('the alarms of 0.4.0 carry over, and those that it cleared stay ended', () => {
-  const { send, state, answer, clear, sql } = setUp()
-  sql("UPDATE node SET version = '0.4.0'")
+  const { send, state, answer, clear, dropStates } = setUp()
   const [open, taken, missed] = ['open', 'taken', 'k'].map((alarmKey) =>
     send('Fault', { alarmKey, occurrence: 'a' }),
   )
   answer(ben, taken)
   clear()
-  sql("UPDATE node SET version = '0.5.0'")
+  dropStates()
   expect([open, taken, missed].map(state)).toEqual(['ringing', 'taken', 'ended'])
   expect(state(send('Fault', { alarmKey: 'taken', occurrence: 'a' }))).toBe('taken')
   for (const alarmKey of ['open', 'taken', 'k']) clear({ alarmKey })
@@ -252,5 +251,22 @@ test('the all-clear of another occurrence ends nothing, and is marked so', () =>
     ['ringing', true],
     ['cleared', undefined],
     ['cleared', undefined],
+  ])
+})
+
+test('in a storm, different faults stay separate, and the limit expires the least urgent', () => {
+  const { send, alarm, rows, sql } = facility()
+  const sent = Array.from({ length: 30 }, (_, n) =>
+    send(`Fault ${n}`, { alarmKey: undefined, priority: n === 5 ? 'normal' : 'urgent' }),
+  )
+  expect(alarm(send('Fault 3', { alarmKey: undefined })).seq).toBe(sent[3].seq)
+  expect(rows.open()).toHaveLength(30)
+  const columns = 'channelNo, senderNo, priority, at, withinMs, ackFrom, step, grouped, isMixed, reminders'
+  sql(`WITH RECURSIVE n(i) AS (SELECT 31 UNION ALL SELECT i + 1 FROM n WHERE i < ${alarmLimits.openAlarms})
+    INSERT INTO alarm (id, seq, ${columns}) SELECT i, 1000 + i, ${columns} FROM n, alarm WHERE seq = ${sent[0].seq}`)
+  expect([send('Ammonia'), sent[0], sent[5]].map((each) => alarm(each).closed?.reason)).toEqual([
+    undefined,
+    undefined,
+    'expired',
   ])
 })

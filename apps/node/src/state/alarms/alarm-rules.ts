@@ -1,42 +1,28 @@
 /** Applies reports and all-clears by the table in alarm-states.ts. */
-import type { AckRequest, AlarmState, CloseReason } from '@holdfast/api/contract/alarm-state'
+import type { AckRequest, CloseReason } from '@holdfast/api/contract/alarm-state'
 import { maxFaultMembers } from '@holdfast/api/contract/operations'
-import type { Directory } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import {
   type Acknowledgement,
   type Alarm,
   type AlarmEdit,
   type AlarmEnd,
   type AlarmMessage,
-  type AlarmStore,
   type Fault,
   isAnswerable,
   type Reply,
-  type Rules,
   strictestTerms,
   timerOf,
 } from './alarm.ts'
-import { audienceOf } from './alarm-access.ts'
 import {
   alarmLimits,
+  hasPaused,
   isWaiting,
   membersOf,
-  nextState,
   type ReportAction,
   reportAction,
   stateOf,
 } from './alarm-states.ts'
-import { Rules030 } from './legacy/rules-0.3.ts'
-import { Rules040 } from './legacy/rules-0.4.ts'
 import { OperatorActions } from './operator-actions.ts'
-
-/** The rules that every core node knows. */
-export function rulesFor(store: AlarmStore, directory: Directory): Rules {
-  if (coreSupports(directory, 'alarmStates')) return new AlarmRules(store, directory)
-  if (coreSupports(directory, 'alarmLifecycle')) return new Rules040(store, directory)
-  return new Rules030(store, audienceOf(directory))
-}
 
 interface Match {
   alarm: Alarm
@@ -45,7 +31,8 @@ interface Match {
 }
 
 export class AlarmRules extends OperatorActions {
-  joinData(message: AlarmMessage): ReturnType<Rules['joinData']> {
+  /** The fields that a message gains from the alarm that it joins or names. */
+  joinData(message: AlarmMessage): { joins: number; repeats?: true } | { stillActive: true } | undefined {
     if (message.allClear) return this.#leavesActive(message) ? { stillActive: true } : undefined
     const match = this.#match(message)
     if (match === undefined || match.action === 'open' || match.action === 'resume') return undefined
@@ -53,6 +40,7 @@ export class AlarmRules extends OperatorActions {
     return { joins: alarm.seq, ...(action === 'count' && alarm.taken !== null && { repeats: true }) }
   }
 
+  /** Applies a new message. @returns the ID of the alarm that it opened or joined */
   post(message: AlarmMessage): string | undefined {
     if (message.allClear) return void this.#clear(message)
     const { ack, at, position, clientId } = message
@@ -99,19 +87,6 @@ export class AlarmRules extends OperatorActions {
     const alarm = this.store.get(id)
     const ends = reason === 'cancelled' || (reason === 'expired' && alarm?.state === 'cleared')
     return ends && this.#end(alarm, reason)
-  }
-
-  /** People whose answers no longer count get the whole time again. A flapping panel cannot postpone a roll call that nobody answers. */
-  protected override restartsDeadline(alarm: Alarm, at: number): boolean {
-    const isNewRound = alarm.ack.rollCall === true && (alarm.taken !== null || hasPaused(alarm, at))
-    return isNewRound || super.restartsDeadline(alarm, at)
-  }
-
-  protected stateFor(alarm: Alarm): AlarmState {
-    const { channelsByNo, settings } = this.directory
-    const stored = alarm.state === null && this.store.get(alarm.id)
-    const { clearing } = settings.get(`alarms.policy.${channelsByNo.get(alarm.channelNo)?.id}`)
-    return nextState(alarm, alarm.state ?? (stored ? stateOf(stored) : 'ringing'), Boolean(clearing))
   }
 
   #match(message: AlarmMessage): Match | undefined {
@@ -194,9 +169,6 @@ export class AlarmRules extends OperatorActions {
     return true
   }
 }
-
-const hasPaused = ({ reportedAt }: Alarm, at: number): boolean =>
-  at - (reportedAt ?? 0) > alarmLimits.rollCallPauseMs
 
 const isEvent = ({ alarmKey, fault }: AlarmMessage): boolean =>
   alarmKey === undefined || fault?.event === true

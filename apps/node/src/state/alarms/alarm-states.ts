@@ -60,6 +60,10 @@ export function nextState(alarm: Alarm, previous: AlarmState, mustBeCleared: boo
   return !isEvent || (mustBeCleared && ack.from === 'any') ? 'taken' : 'ended'
 }
 
+/** Whether a roll call's source has been silent for so long that its next report asks everyone again. */
+export const hasPaused = ({ reportedAt }: Alarm, at: number): boolean =>
+  at - (reportedAt ?? 0) > alarmLimits.rollCallPauseMs
+
 export const isWaiting = (alarm: Alarm): boolean => isUnacknowledged(stateOf(alarm))
 
 /** A cleared alarm rings once and does not escalate, unless it is latching and therefore still open. */

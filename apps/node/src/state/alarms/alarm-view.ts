@@ -7,7 +7,6 @@ import type { NodeText } from '@holdfast/api/contract/node-text'
 import { firstReadable, mayRead } from '../conversation.ts'
 import type { Directory } from '../directory.ts'
 import { mayShelve, sourceSilenceRefusal } from '../duty/silences.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { type Alarm, faultKeyOf, isReopened, queuedPositions, revisionOf, senderIdOf } from './alarm.ts'
 import { canManageAlarm, observedSource, operationRefusal } from './alarm-access.ts'
 import { isWaiting, needsClearing, stateOf } from './alarm-states.ts'
@@ -62,7 +61,7 @@ export function sharedAlarmView(
     ...(earlierTexts.length > 0 && { earlierTexts }),
     ...(nodeTexts.length > 0 && { nodeTexts }),
     ...(files.length > 0 && { files }),
-    ...(coreSupports(directory, 'alarmLifecycle') && { revision: revisionOf(alarm) }),
+    revision: revisionOf(alarm),
     ...(currentSeq !== seq && { textSeq: currentSeq }),
     ...(clearedAt !== null && { clearedAt }),
     ...(alarm.alarmKey !== null && { alarmKey: alarm.alarmKey }),
@@ -86,7 +85,7 @@ export function clearingFields(
   personNo: number,
 ): Pick<AlarmView, 'reopensAt' | 'canClear'> {
   const isUseful = reopensAt !== undefined || stateOf(alarm) === 'taken' || isReopened(alarm)
-  if (!isUseful || !needsClearing(alarm) || !coreSupports(directory, 'dutyRoles')) return {}
+  if (!isUseful || !needsClearing(alarm)) return {}
   const [channel, person] = [directory.channelsByNo.get(alarm.channelNo), directory.peopleByNo.get(personNo)]
   const canClear =
     channel && person && operationRefusal('clearAlarm', alarm, { directory, channel, person }) === null
@@ -139,9 +138,7 @@ export function accessTo(
   const channel = directory.channelsByNo.get(alarm.channelNo)
   if (channel === undefined || !mayRead(channel, personNo)) return null
   if (alarm.seq === 0 || firstTextSeq(alarm) >= firstReadable(channel, personNo)) return 'history'
-  return channel.kind !== 'direct' && coreSupports(directory, 'alarmLifecycle') && isRecipient()
-    ? 'asked'
-    : null
+  return channel.kind !== 'direct' && isRecipient() ? 'asked' : null
 }
 
 export function mayManage(directory: Directory, alarm: Alarm, personNo: number): boolean {

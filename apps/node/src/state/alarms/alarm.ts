@@ -209,27 +209,6 @@ export interface AlarmStore extends AlarmSource {
   setRecipients(id: string, recipients: readonly number[]): void
 }
 
-export interface Rules {
-  /** The fields that a message gains from the alarm that it joins or names. */
-  joinData(message: AlarmMessage): { joins: number; repeats?: true } | { stillActive: true } | undefined
-  /** Applies a new message. @returns the ID of the alarm that it opened or joined */
-  post(message: AlarmMessage): string | undefined
-  edit?(id: string, edit: AlarmEdit): void
-  /** Also records a late acknowledgement. @returns false for a repeated one */
-  acknowledge(id: string, acknowledgement: Acknowledgement, reply?: Reply): boolean
-  /** @returns false for a retry, or if the alarm is closed */
-  remind(id: string, reminderId: string): boolean
-  /** Asks again for a taken alarm. @returns false unless `clientId` is its current `reopenId` */
-  reopen?(id: string, clientId: string, at: number): boolean
-  /** A person's all-clear. @returns false unless the alarm `isClearable` */
-  markCleared?(id: string, at: number, by: number | null): boolean
-  /** Closes an alarm and its escalations. @returns false if it was not open */
-  close(id: string, reason: CloseReason, at: number, by: number | null): boolean
-  /** Closes an acknowledged alarm whose missing recipients can no longer answer. */
-  closeIfComplete(alarm: Alarm, at: number): void
-}
-
-/** The fields from `revision` on have the defaults of their columns, as in a row that an older node wrote. */
 export function newAlarm(message: AlarmMessage, ack: AckRequest): Alarm {
   const { id, channelNo, seq, senderNo, priority, at, alarmKey = null, escalates } = message
   return {

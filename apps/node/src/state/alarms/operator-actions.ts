@@ -1,4 +1,4 @@
-/** Hand back, escalate now and "seen safe": the actions that need the feature `alarmActions`. alarm-operations.ts admits them. */
+/** Hand back, escalate now and "seen safe". alarm-operations.ts admits them. */
 import {
   type Acknowledgement,
   type Alarm,

@@ -3,7 +3,6 @@ import { type TimelineEventName, timelineEvents, timelineLimits } from '@holdfas
 import type { Row } from '@holdfast/db'
 import type { Applying } from '../applying.ts'
 import type { RowReader } from '../authors.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { detailText, mergeSpans, type Span, type TimelineRecord } from './timeline-spans.ts'
 
 type EventRow = Row<'alarm_event'> & { event: TimelineEventName }
@@ -30,7 +29,7 @@ export const storedRecords = (
     .map((row) => ({ alarm, event: row.event, detail: JSON.parse(row.detail), spans: spansOf(row) }))
 
 export function storeRecord(applying: Applying, record: TimelineRecord): void {
-  if (!coreSupports(applying.directory, 'alarmTimeline') || record.spans.length === 0) return
+  if (record.spans.length === 0) return
   const key = [record.alarm, record.event, detailText(record.detail)]
   const stored = applying.get<Pick<EventRow, 'spans' | 'lastAt'>>(
     'SELECT spans, lastAt FROM alarm_event WHERE alarmId = ? AND event = ? AND detail = ?',

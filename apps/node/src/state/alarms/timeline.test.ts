@@ -39,8 +39,8 @@ test('repeats to 2,000 people stay 1 span', () => {
   expect(record.spans).toEqual([[0, 29, 30, people]])
 })
 
-function recorded(version?: string) {
-  const alarms = facility(version)
+function recorded() {
+  const alarms = facility()
   const { db } = alarms.machine
   const reader = { all: (sql, ...args) => db.prepare(sql).all(...args) }
   return {
@@ -77,13 +77,5 @@ test('retention removes a timeline, and a late record does not bring it back', (
   ])
   machine.control('channel.expire', { id: ref.channel, floor: seq + 1 }, systemActor)
   record(sent(id, {}, spanOf(2, [ben])))
-  expect(count()).toBe(0)
-})
-
-test('a cluster with a node of 0.4.0 stores no events, so its replicas stay equal', () => {
-  const { send, answer, perform, count } = recorded('0.4.0')
-  const first = send('SOUTH exit')
-  answer(ben, first)
-  perform(anna, { t: 'edit', seq: first.seq, body: 'WEST exit' })
   expect(count()).toBe(0)
 })

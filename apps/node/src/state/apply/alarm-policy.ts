@@ -8,7 +8,6 @@ import { admit, may } from '../conversation.ts'
 import { directChannelId } from '../direct-pairs.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import { facilitySettings } from '../facility-settings.ts'
-import { coreSupports } from '../feature-gates.ts'
 import type { Setting } from '../settings/table.ts'
 import { storeSetting } from '../store-setting.ts'
 import { actsByRole } from './access-notices.ts'
@@ -115,23 +114,22 @@ function authorize(
   const own: TargetAuthor = actsByRole({ channel, person: by }) ? { from, byRole: by.id } : { from }
   const authors: Record<string, TargetAuthor> = {}
   const announced = new Set<string>()
-  const hasAuthors = coreSupports(directory, 'sourceGuard')
   const newChannels = new Set<ChannelRecord>()
   for (const id of steps.flatMap(({ people, channels }) => [...people, ...channels])) {
     const previous = before.authors?.[id]
     const target = directory.channels.get(id)
-    const mayTakeOver = hasAuthors && (target === undefined || may('send', target, by))
+    const mayTakeOver = target === undefined || may('send', target, by)
     const isResumed = mayTakeOver && known.has(id) && pauseOf(directory, channel.id, id) !== null
     const isLasting = known.has(id) && previous?.byRole === undefined && !isResumed
     const authorId = mayTakeOver && !(isLasting && previous?.by) ? by.id : previous?.by
     const access: TargetAuthor = isLasting ? { from: Math.min(from, previous?.from ?? 1) } : own
     authors[id] = { ...access, ...(authorId !== undefined && { by: authorId }) }
     if (previous === undefined || previous.byRole !== access.byRole || isResumed) announced.add(id)
-    if (hasAuthors && target?.kind === 'announcement' && id !== channel.id && (!known.has(id) || isResumed))
+    if (target?.kind === 'announcement' && id !== channel.id && (!known.has(id) || isResumed))
       newChannels.add(target)
   }
   const removed = [...known].filter((id) => authors[id] === undefined)
-  if (hasAuthors) announceRemovedTargets(applying, { source: channel, ids: removed, by })
+  announceRemovedTargets(applying, { source: channel, ids: removed, by })
   for (const target of newChannels) announceTarget(applying, { target, source: channel, by })
   announceRecipients(applying, channel.id, {
     by,
@@ -173,8 +171,7 @@ const setPolicy: Handler<PolicyPayload> = (applying, p, actor) => {
     const named = steps.map(({ targets: _, ...step }) => step)
     const detail = { name: channel.name, steps: named }
     applying.audit(actor, { action: 'channel.escalation-changed', target: channel.id, detail })
-    if (coreSupports(directory, 'escalationAccess'))
-      authors = authorize(applying, channel, steps, personOf(applying, actor.id))
+    authors = authorize(applying, channel, steps, personOf(applying, actor.id))
   }
   if (p.templates !== undefined) {
     templates = p.templates
@@ -182,7 +179,7 @@ const setPolicy: Handler<PolicyPayload> = (applying, p, actor) => {
     const detail = { name: channel.name, templates: templates.map(({ text: _, ...facts }) => facts) }
     applying.audit(actor, { action: 'channel.templates-changed', target: channel.id, detail })
   }
-  if (p.allowsShelving !== undefined && coreSupports(directory, 'alarmStates')) {
+  if (p.allowsShelving !== undefined) {
     forbidsShelving = p.allowsShelving ? undefined : true
     const detail = { name: channel.name, allowsShelving: p.allowsShelving }
     applying.audit(actor, { action: 'channel.shelving-changed', target: channel.id, detail })

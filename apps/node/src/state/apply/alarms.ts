@@ -9,7 +9,6 @@ import {
   type Answer,
   covers,
   isReplacedCopy,
-  type Rules,
 } from '../alarms/alarm.ts'
 import {
   admitAlarmOperation,
@@ -21,14 +20,13 @@ import {
 import { alarmMessageOf } from '../alarms/alarm-message.ts'
 import { performOnAlarm } from '../alarms/alarm-operations.ts'
 import { AlarmRows, alarmRowOf, removeAlarms } from '../alarms/alarm-rows.ts'
-import { rulesFor } from '../alarms/alarm-rules.ts'
+import { AlarmRules } from '../alarms/alarm-rules.ts'
 import { alarmLimits, stateOf } from '../alarms/alarm-states.ts'
 import type { Applying, Handler, Handlers } from '../applying.ts'
 import { type Actor, systemActor } from '../commands.ts'
 import type { Participant } from '../conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import { maySilence, withSilence } from '../duty/silences.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import { archiveAcknowledgements, recordChange } from './alarm-timeline.ts'
@@ -39,7 +37,7 @@ import { announceCancellation, announceCorrection, announceDeletion } from './es
 let parameters: string | undefined
 
 class StoredAlarms extends AlarmRows implements AlarmStore {
-  readonly rules: Rules
+  readonly rules: AlarmRules
   readonly #applying: Applying
   readonly #actor: Actor
   readonly #at: number
@@ -50,7 +48,7 @@ class StoredAlarms extends AlarmRows implements AlarmStore {
     this.#applying = applying
     this.#actor = actor
     this.#at = at
-    this.rules = rulesFor(this, applying.directory)
+    this.rules = new AlarmRules(this, applying.directory)
   }
 
   setRecipients(id: string, recipients: readonly number[]): void {
@@ -145,11 +143,7 @@ export function withAlarm(
   if (message === null) return append(operation.data)
   const stored = append({ ...operation.data, ...alarms.rules.joinData(message) })
   const hasOpened = !stored.duplicate && alarms.rules.post(message) === message.id
-  if (
-    hasOpened &&
-    coreSupports(applying.directory, 'alarmLifecycle') &&
-    alarms.countOpen(message) > alarmLimits.openAlarms
-  )
+  if (hasOpened && alarms.countOpen(message) > alarmLimits.openAlarms)
     alarms.rules.close(alarms.leastUrgent(message, message.id)?.id ?? '', 'expired', applying.at, null)
   return stored
 }
@@ -166,7 +160,7 @@ export function reviseAlarm(
   const alarm = alarms.ofMessage(channelNo, textSeq)
   if (alarm === undefined) return
   const isNote = alarms.message(channelNo, textSeq)?.data?.ack === undefined
-  alarms.rules.edit?.(alarm.id, { clientId, position, textSeq, isNote, at: applying.at })
+  alarms.rules.edit(alarm.id, { clientId, position, textSeq, isNote, at: applying.at })
   const revised = alarms.get(alarm.id)
   if (revised?.revision === clientId) announceCorrection(applying, revised, textSeq)
 }
@@ -199,7 +193,7 @@ export function applyAlarmOperation(
   const alarms = new StoredAlarms(applying, actorOf(by.person), timeOf(applying, operation))
   const target = alarms.ofMessage(by.channel.no, seq)
   if (target === undefined) throw notAnAlarm(seq)
-  const alarm = coreSupports(directory, 'alarmLifecycle') ? shownAlarm(alarms, target, data?.shown) : target
+  const alarm = shownAlarm(alarms, target, data?.shown)
   admitAlarmOperation(alarms, operation, alarm, { ...by, directory })
   const answer = data?.answer as Answer | undefined
   const isOutdated = name === 'acknowledge' && !isCovered(applying, alarms, operation, alarm)
@@ -216,7 +210,7 @@ export function applyAlarmOperation(
 }
 
 /**
- * Call it after a deletion. An alarm is cancelled with its last report; while a core node is older, with its first.
+ * Call it after a deletion. An alarm is cancelled with its last report.
  * @param formerData the message's `data` until then
  */
 export function cancelAlarmOf(
@@ -226,19 +220,18 @@ export function cancelAlarmOf(
   actor: Actor,
 ): void {
   const alarms = new StoredAlarms(applying, actor)
-  const isLinked = coreSupports(applying.directory, 'linkedCopies')
   const { joins, ack }: MessageData = JSON.parse(formerData ?? '{}')
-  const alarm = alarms.ofMessage(channelNoOf(key), (isLinked && ack && joins) || seqOf(key))
+  const alarm = alarms.ofMessage(channelNoOf(key), (ack && joins) || seqOf(key))
   const by = applying.directory.people.get(actor.id)?.no ?? null
-  if (alarm === undefined || (!isLinked && alarm.seq !== seqOf(key))) return
-  const isLast = !isLinked || alarms.remainingReports(alarm, 1).length === 0
+  if (alarm === undefined) return
+  const isLast = alarms.remainingReports(alarm, 1).length === 0
   announceDeletion(applying, alarm, seqOf(key), isLast)
   if (isLast) cancel(applying, alarms, alarm, by)
 }
 
 function cancel(applying: Applying, alarms: StoredAlarms, alarm: Alarm, by: number | null): void {
   alarms.rules.close(alarm.id, 'cancelled', applying.at, by)
-  if (alarm.alarmKey === null || !coreSupports(applying.directory, 'linkedCopies')) return
+  if (alarm.alarmKey === null) return
   // The key is part of the message, and often says as much as its text.
   applying.run('UPDATE alarm SET alarmKey = NULL WHERE id = ?', alarm.id)
   applying.changed('alarm', alarm.id)
@@ -260,7 +253,7 @@ export function closeCompleteAlarms(applying: Applying, actor: Actor): void {
 
 /** Removes the alarms whose last reports retention removes. Open ones expire first, which closes their escalations. */
 export function dropAlarms(applying: Applying, channel: ChannelRecord, floor: number): void {
-  const kept = coreSupports(applying.directory, 'linkedCopies') ? keepReported(applying, channel, floor) : []
+  const kept = keepReported(applying, channel, floor)
   const sql = `SELECT id FROM alarm WHERE channelNo = ? AND seq < ? AND (closeReason IS NULL OR state = 'cleared') ORDER BY seq`
   const ids = applying.all<{ id: string }>(sql, channel.no, floor).map(({ id }) => id)
   expire(applying, { ids: ids.filter((id) => !kept.includes(id)) }, systemActor)

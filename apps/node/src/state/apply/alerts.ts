@@ -1,6 +1,6 @@
 /** Delivery rules, the mail relay, mutes, and the record of sent notifications. */
-import { type AlertMute, type AlertRule, alertLimits } from '@holdfast/api/contract/alerts'
-import { legacyAlertKey, storedAlertKey } from '../alert-key.ts'
+import { type AlertMute, type AlertRule, alertKey, alertLimits } from '@holdfast/api/contract/alerts'
+import { legacyAlertKey } from '../alert-key.ts'
 import {
   type DeferredChanges,
   maxDeferredPerRule,
@@ -112,7 +112,7 @@ const mute: Handler<AlertMute> = (applying, { node, code, minutes }, actor) => {
   const mutes = Object.entries({
     ...directory.settings.get('alerts.mutes'),
     [legacyAlertKey({ node, code })]: 0,
-    [storedAlertKey(directory, { node, code })]: until,
+    [alertKey({ node, code })]: until,
   }).filter(([, end]) => end > applying.at)
   if (mutes.length > alertLimits.mutes)
     refuse('too-many', `At most ${alertLimits.mutes} alerts can be muted.`)

@@ -10,7 +10,6 @@ import { admit, factsOf } from '../conversation.ts'
 import { demandRole, storedRoles } from '../duty/admit.ts'
 import { admitUpdate, demandHolders, demandPlanner, demandUnusedHandle } from '../duty/planning.ts'
 import { type DutyRole, hasEnded, type RoleChanges } from '../duty/roles.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { deleteSetting, storeSetting } from '../store-setting.ts'
 
 function audit(
@@ -42,15 +41,9 @@ const create: Handler<
   if (ids.includes(role.id)) refuse('conflict', msg`This duty role exists already.`)
   if (ids.length >= dutyLimits.roles)
     refuse('too-many', msg`A facility can have ${dutyLimits.roles} duty roles.`)
-  if (coreSupports(directory, 'dutyQuota')) {
-    demand(
-      dutyQuotaRefusal(
-        person,
-        storedRoles(directory).filter(({ createdBy }) => createdBy === person.id).length,
-      ),
-    )
-    role.createdBy = person.id
-  }
+  const ownRoles = storedRoles(directory).filter(({ createdBy }) => createdBy === person.id)
+  demand(dutyQuotaRefusal(person, ownRoles.length))
+  role.createdBy = person.id
   const policy = directory.settings.get(`alarms.policy.${role.channel}`)
   const first = [...(policy.ringFirst ?? []).filter((id) => ids.includes(id)), role.id]
   if (ringFirst && first.length > dutyLimits.ringFirst)

@@ -3,7 +3,6 @@ import { joinTexts, msg, type NodeText, personValue } from '@holdfast/api/contra
 import type { Applying } from '../applying.ts'
 import { isMember } from '../conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { append, writtenByNode } from './entries.ts'
 
 /** A notice's client ID lists the numbers of its people, so that an erasure can find their names. */
@@ -24,7 +23,7 @@ export function announceRecipients(
 ): void {
   const { directory } = applying
   const channel = directory.channels.get(channelId)
-  if (channel === undefined || channel.kind === 'open' || !coreSupports(directory, 'escalationAccess')) return
+  if (channel === undefined || channel.kind === 'open') return
   const post = (suffix: readonly (number | string)[], text: NodeText) => {
     const clientId = ['added', applying.auditSeq, channel.no, ...suffix].join('-')
     append(applying, { channel, person: by, clientId, kind: 'notice', ...writtenByNode(text) })

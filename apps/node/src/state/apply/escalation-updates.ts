@@ -10,7 +10,6 @@ import { type Alarm, isAnswerable, senderIdOf } from '../alarms/alarm.ts'
 import { AlarmRows } from '../alarms/alarm-rows.ts'
 import { stateOf } from '../alarms/alarm-states.ts'
 import type { Applying } from '../applying.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { messageKey } from '../keys.ts'
 import { nodeTextData } from '../node-text-data.ts'
 import { CurrentCopy, contentOf, correctedQuote } from '../references/current-copy.ts'
@@ -98,7 +97,7 @@ function post(applying: Applying, alarm: Alarm, copies: readonly Alarm[], update
   const { directory } = applying
   const source = directory.channelsByNo.get(alarm.channelNo)
   const sender = directory.peopleByNo.get(alarm.senderNo)
-  if (source === undefined || sender === undefined || !coreSupports(directory, 'linkedCopies')) return
+  if (source === undefined || sender === undefined) return
   const key = messageKey(source.no, update.seq ?? 0)
   const sql = "SELECT clientId, body, data FROM message WHERE key = ? AND body <> ''"
   const row = applying.get<{ clientId: string; body: string; data: string | null }>(sql, key)

@@ -38,7 +38,7 @@ type Ids = ReturnType<typeof withPanel>
 interface Way {
   command: string
   payload: (ids: Ids) => object
-  /** Staff whom 0.4.0 allowed to use the command. */
+  /** Staff who may use the command. */
   by: Actor
   /** The fact by which a page hides its control from a manager. Absent: only staff have the control. */
   mark?: (site: SourceSite, ids: Ids) => SourceFacts
@@ -112,15 +112,6 @@ describe('disconnecting a source', () => {
       expect(site.perform(anna.id, ids.fire, { t, seq, ...(t === 'edit' && { body: 'x' }) })).not.toBe('done')
   })
 
-  test.each(Object.entries(ways))('by %s is unchanged while a core node runs 0.4.0', (_, way) => {
-    using site = new SourceSite()
-    site.setVersion('0.4.0')
-    const ids = withPanel(site, way.isGrouped)
-    expect(way.mark?.(site, ids) ?? {}).toEqual({})
-    site.run(way.command, way.payload(ids), way.by)
-    expect(site.notices(ids.fire)).toEqual([])
-  })
-
   test('by reporting a lost edge node stays open to operators, and tells the channel', () => {
     using site = new SourceSite()
     const { fire, panel } = withPanel(site)
@@ -173,29 +164,21 @@ describe('disconnecting a source', () => {
     expect(site.attempt('channel.removeMembers', payload, anna)).toBe('forbidden')
   })
 
-  test.each(['0.4.0', '0.5.0'])(
-    'is refused for a webhook of %s, except where a manager added it',
-    (version) => {
-      using site = new SourceSite()
-      site.setVersion(version)
-      const [fire, lounge] = [site.channel('fire'), site.channel('lounge')]
-      const hook = site.program('hook', [fire])
-      site.setVersion('0.5.0')
-      const remove = (id: string) =>
-        site.attempt('channel.removeMembers', { id, members: [hook], groups: [], byRole: false }, anna)
-      expect(site.marks.ofMember(site.record(fire), site.person(hook))).toEqual({ source: 'equipment' })
-      expect(site.attempt('channel.archive', { id: fire, archived: true }, anna)).toBe('forbidden')
-      expect(remove(fire)).toBe('forbidden')
-      site.add(lounge, [hook], anna)
-      expect([remove(fire), remove(lounge)]).toEqual(['forbidden', 'done'])
-      // A request names its channel, so the second channel does not receive the alarms of the first.
-      site.add(lounge, [hook])
-      expect([site.notices(fire), site.notices(lounge)]).toEqual([
-        [],
-        ['Olga connected hook to this channel.'],
-      ])
-    },
-  )
+  test('is refused for a webhook, except where a manager added it', () => {
+    using site = new SourceSite()
+    const [fire, lounge] = [site.channel('fire'), site.channel('lounge')]
+    const hook = site.program('hook', [fire])
+    const remove = (id: string) =>
+      site.attempt('channel.removeMembers', { id, members: [hook], groups: [], byRole: false }, anna)
+    expect(site.marks.ofMember(site.record(fire), site.person(hook))).toEqual({ source: 'equipment' })
+    expect(site.attempt('channel.archive', { id: fire, archived: true }, anna)).toBe('forbidden')
+    expect(remove(fire)).toBe('forbidden')
+    site.add(lounge, [hook], anna)
+    expect([remove(fire), remove(lounge)]).toEqual(['forbidden', 'done'])
+    // A request names its channel, so the second channel does not receive the alarms of the first.
+    site.add(lounge, [hook])
+    expect([site.notices(fire), site.notices(lounge)]).toEqual([[], ['Olga connected hook to this channel.']])
+  })
 
   test('a manager still removes a chat bot, an unassigned device and a redundant group', () => {
     using site = new SourceSite()
@@ -299,20 +282,17 @@ test.each([device, {}])('a source whose channels ring nobody raises an alert: %o
 })
 
 describe('subscribing to a source', () => {
-  test.each(['0.4.0', '0.5.0'])('a heartbeat of %s rings only in assigned channels', (version) => {
+  test('a heartbeat rings only in assigned channels', () => {
     using site = new SourceSite()
-    site.setVersion(version)
     const vault = site.channel('vault', { by: owner })
     const camera = site.program('camera', [vault])
     withHeartbeat(site, camera)
-    site.channel('earlier', { members: [camera] })
-    site.setVersion('0.5.0')
     site.channel('created', { members: [camera] })
     site.add(site.channel('added', { by: helpdesk }), [camera], helpdesk)
     const group = site.newId('g')
     site.run('group.create', { id: group, name: 'trap', description: '', members: [camera] }, helpdesk)
     site.channel('grouped', { groups: [group], by: helpdesk })
-    expect(assigned(site, camera)).toEqual(version === '0.4.0' ? ['earlier', 'vault'] : ['vault'])
+    expect(assigned(site, camera)).toEqual(['vault'])
     expect([...unassignedChannels(site.directory)]).toMatchObject([
       { level: 'warning', code: 'program-unassigned:camera' },
     ])

@@ -16,7 +16,6 @@ import { isBuiltIn } from '../built-in-programs.ts'
 import type { Actor } from '../commands.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import type { RecordKind } from '../effects.ts'
-import { coreSupports } from '../feature-gates.ts'
 import { isBroadcast } from '../program-channels.ts'
 import { scopeOf } from '../settings/table.ts'
 import { connectedChannels, isLive, sourceKindOf } from '../sources.ts'
@@ -56,7 +55,7 @@ export class SourceGuard {
   settle(actor: Actor): void {
     const { directory } = this.#applying
     const previous = [...this.#before.values()].filter((each) => each !== null)
-    if (previous.length === 0 || !coreSupports(directory, 'sourceGuard')) return
+    if (previous.length === 0) return
     const by = directory.people.get(actor.id)
     const changes = previous
       .sort((a, b) => a.program.no - b.program.no)

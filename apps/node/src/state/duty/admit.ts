@@ -11,7 +11,6 @@ import { managesAlarms } from '../alarm-policy.ts'
 import { canAnswer } from '../alarms/alarm-access.ts'
 import { factsOf, isMember, type Participant } from '../conversation.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from '../operations/codec.ts'
 import { type DutyRole, handleOf } from './roles.ts'
 import { isShelving, mayShelve, type Silence, type SilenceFields, sourceSilenceRefusal } from './silences.ts'
@@ -98,7 +97,7 @@ function admitShelving(directory: Directory, { name, data }: Operation, by: Part
     directory.settings
       .get(`alarms.silences.${by.channel.id}`)
       .some((each) => each.until > now && !each.shelved && isAffected(each))
-  if (isMaintenance || !coreSupports(directory, 'alarmStates'))
+  if (isMaintenance)
     throw new HoldfastError('forbidden', msg`Only a manager of the channel may start or end maintenance.`)
   if (!mayShelve(directory, by))
     throw new HoldfastError('forbidden', msg`In this channel, only a manager may shelve an alarm.`)

@@ -68,15 +68,6 @@ export function afterUpdate(before: DutyRole, changes: RoleChanges): DutyRole {
   return { ...kept, ...changes, overrides, version: before.version + 1 }
 }
 
-/**
- * The role for an edge node without `dutyCycles`, which would let a cover replace the whole crew. It gets nothing that a cover could
- * change, and rings the whole channel instead. It ignores a `cycle`, with the same result.
- */
-export function withoutCovers(role: DutyRole): DutyRole {
-  const last = role.overrides.findLastIndex(({ replaces }) => replaces !== undefined)
-  return last < 0 ? role : { ...role, shifts: [], overrides: role.overrides.slice(last + 1) }
-}
-
 export const hasEnded = ({ until }: Override, now: number): boolean => until !== null && until <= now
 
 export const takeOf = ({ overrides }: DutyRole, now: number): Override | undefined =>

@@ -14,7 +14,6 @@ import { stateOf } from '../alarms/alarm-states.ts'
 import { alertSenderId, isAlertSender } from '../built-in-programs.ts'
 import type { Participant } from '../conversation.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from '../operations/codec.ts'
 import type { Setting } from '../settings/table.ts'
 
@@ -32,7 +31,7 @@ const deferredAck = { withinMs: 15 * 60_000, from: 'any' } as const
 /** An alarm or a report, as a silence sees it. */
 export interface Subject {
   senderId: string
-  key: string | undefined
+  key: string
   /** Of a group. */
   members?: readonly string[] | undefined
   isRollCall?: boolean | undefined
@@ -55,14 +54,13 @@ export const matches = (
   subject: Subject,
 ): boolean =>
   (source === null ? exceptSource !== subject.senderId : source === subject.senderId) &&
-  (key === null || subject.key === key || subject.key?.startsWith(key + subkeySeparator) === true) &&
+  (key === null || subject.key === key || subject.key.startsWith(key + subkeySeparator)) &&
   (members === undefined || (subject.members ?? []).every((name) => members.includes(name))) &&
   subject.priority <= (priority ?? Infinity) &&
   !(isByMember && subject.isRollCall)
 
 /** Whether a user may start and end the silences that are `shelved`. */
 export const mayShelve = (directory: Directory, { channel, person }: Participant): boolean =>
-  coreSupports(directory, 'alarmStates') &&
   channel.kind !== 'direct' &&
   (managesAlarms(channel, person) ||
     (canAnswer(person) && !directory.settings.get(`alarms.policy.${channel.id}`).forbidsShelving))
@@ -73,9 +71,7 @@ export const sourceSilenceRefusal = (
   person: PersonRecord,
   senderId: string,
 ): Refusal | null =>
-  isAlertSender(directory, senderId) && coreSupports(directory, 'sourceGuard')
-    ? silenceRefusal(person, { source: 'alerts' })
-    : null
+  isAlertSender(directory, senderId) ? silenceRefusal(person, { source: 'alerts' }) : null
 
 export const isShelving = ({ key, forMs }: SilenceFields): boolean =>
   key !== undefined && forMs <= silenceLimits.shelveMs
@@ -93,7 +89,7 @@ export function scopeOf(
   const fields = data as SilenceFields
   const { source, key } = fields
   const [channel, author] = [directory.channelsByNo.get(channelNo), directory.peopleByNo.get(personNo)]
-  if (!channel || !author || key === undefined || !coreSupports(directory, 'alarmStates')) return {}
+  if (!channel || !author || key === undefined) return {}
   const active = directory
     .programs()
     .filter(({ id, no }) => channel.members.has(no) && (source ?? id) === id)
@@ -166,10 +162,7 @@ export function withSilence(
   if (active.length === 0 || sender === undefined) return operation
   const data: MessageData = operation.data ?? {}
   const { alarmKey, allClear, ack, fault } = data
-  // 0.4.0 identifies only the messages that have a key.
-  const key = coreSupports(directory, 'alarmStates')
-    ? faultKeyOf({ alarmKey, digest: digestOf(operation, data) })
-    : alarmKey
+  const key = faultKeyOf({ alarmKey, digest: digestOf(operation, data) })
   const members = membersOf(allClear ? fault?.resolved : fault?.members)
   if (
     !active.some((each) =>
@@ -183,7 +176,6 @@ export function withSilence(
     )
   )
     return operation
-  const isAlarm =
-    sender.can !== null && key !== undefined && !allClear && priorities[operation.priority] === 'urgent'
+  const isAlarm = sender.can !== null && !allClear && priorities[operation.priority] === 'urgent'
   return { ...operation, data: { ...(isAlarm && { ack: deferredAck }), ...data, silenced: true } }
 }

@@ -174,18 +174,6 @@ test('regression: a cover replaces 1 person, and leaves the crew and the other s
   expect(await holders()).toBe('cara')
 })
 
-test('a cluster with a node of 0.4.0 refuses cycles, covers and intended gaps', async () => {
-  const { machine, save, call } = await planning()
-  machine.db.exec("UPDATE node SET version = '0.4.0' WHERE id = 'n_2'")
-  machine.machine.directory.refresh('node', 'n_2')
-  await expect(save(crews)).rejects.toThrow('needs version 0.5.0')
-  await expect(call('update', { allowsGaps: true })).rejects.toThrow('needs version 0.5.0')
-  const cover = { people: ['ben'], until: '2027-01-08', replaces: 'anna' }
-  await expect(call('addOverride', cover)).rejects.toThrow('needs version 0.5.0')
-  const shifts = [{ days: ['mon'], from: '06:00', to: '18:00', people: ['anna'] }]
-  expect((await call('update', { shifts })).people).toEqual(['anna'])
-})
-
 test('an ambiguous zone, shift or time keeps its meaning, and gets a warning', async () => {
   const { call, save } = await planning()
   const saved = await save([row('09:00', '05:00', 'crew-a')], { timeZone: 'EST' })

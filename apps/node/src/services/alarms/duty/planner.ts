@@ -11,13 +11,11 @@ import type {
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
 import { shiftWarnings } from '@holdfast/api/contract/duty-shift-warnings'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { features } from '@holdfast/api/contract/features'
 import { inEnglish, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { withTexts } from '@holdfast/api/contract/text-fields'
 import { canHold } from '../../../state/duty/admit.ts'
 import { admitUpdate, demandHolders, demandPlanner } from '../../../state/duty/planning.ts'
-import { type DutyRole, plannedIds, type RoleChanges, withoutCovers } from '../../../state/duty/roles.ts'
-import { demandFeature, supports } from '../../../state/feature-gates.ts'
+import { type DutyRole, plannedIds, type RoleChanges } from '../../../state/duty/roles.ts'
 import { CellNames } from './cell-names.ts'
 import { DutyViews, type DutyViewsOptions } from './duty-views.ts'
 import { firstGap } from './gaps.ts'
@@ -97,7 +95,6 @@ export class Planner {
     const { directory } = this.#o
     if (shifts && plan)
       throw new HoldfastError('bad-request', msg`Give the plan or its shifts, but not both.`)
-    if (plan || allowsGaps !== undefined) demandFeature(directory, 'dutyCycles')
     // The problems of a plan reveal the members of the channel.
     if (plan) demandPlanner(directory, role, personId)
     const { cycle, problems = [] } = plan ? new CellNames(directory, role).read(plan) : {}
@@ -140,7 +137,6 @@ export class Planner {
     const people = [...new Set(value.people.map((each) => this.#idOf(each)))]
     if (value.replaces === undefined) return { from, until, people, warnings }
     demandPlanner(directory, role, personId, people)
-    demandFeature(directory, 'dutyCycles')
     const replaces = this.#idOf(value.replaces)
     const isAvailable = (id: string) => id === replaces || canHold(directory, role, directory.people.get(id))
     const periods = periodsOf(role, Math.max(from, now), until, isAvailable, (id) => roster.membersOf(id))
@@ -182,17 +178,10 @@ export class Planner {
       .map(({ name }) => name)
       .join(', ')
     const isRemoved = (id: string) => !directory.groups.has(id) && !directory.people.has(id)
-    const isNewKind = role.cycle !== undefined || withoutCovers(role) !== role
-    const sites = [...directory.edges.values()]
-      .filter(({ isRelay, version }) => isNewKind && !isRelay && !supports(version, 'dutyCycles'))
-      .map(({ name }) => name)
-      .join(', ')
     return [
       skipped && msg`These people are suspended or not in the channel, and are skipped: ${skipped}.`,
       empty && msg`These groups have no members: ${empty}.`,
       ids.some(isRemoved) && msg`The plan names a group that has been removed.`,
-      sites &&
-        msg`These sites ring the whole channel until they have version ${features.dutyCycles}: ${sites}.`,
       ...this.shiftWarnings(role),
     ].flatMap((note) => note || [])
   }

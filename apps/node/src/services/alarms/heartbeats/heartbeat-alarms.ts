@@ -236,18 +236,22 @@ export class HeartbeatAlarms implements Part {
     }
   }
 
-  /** Under the rules of 0.4.0, only `clearAlarm` ends a taken alarm. */
   async #cancel(program: PersonRecord, channel: ChannelRecord, id: string): Promise<void> {
     const by = { personNo: program.no, personId: program.id, sessionId: deviceSession, edge: undefined }
     try {
-      for (const t of ['cancelAlarm', 'clearAlarm'] as const)
-        await new Promise<void>((resolve, reject) =>
-          this.#o.conversations.perform(
-            { ...by, ownRead: new Map(), closed: false },
-            { t, channel: channel.id, id: t, seq: 0, queued: { from: program.id, id } },
-            (error) => (error === null ? resolve() : reject(error)),
-          ),
-        )
+      await new Promise<void>((resolve, reject) =>
+        this.#o.conversations.perform(
+          { ...by, ownRead: new Map(), closed: false },
+          {
+            t: 'cancelAlarm',
+            channel: channel.id,
+            id: 'cancelAlarm',
+            seq: 0,
+            queued: { from: program.id, id },
+          },
+          (error) => (error === null ? resolve() : reject(error)),
+        ),
+      )
     } catch (error) {
       // Its message may have been deleted.
       if (!(error instanceof HoldfastError && ['conflict', 'not-found'].includes(error.code))) throw error

@@ -3,7 +3,6 @@ import { parseDuration } from '@holdfast/api/contract/duration'
 import { heartbeatIntervalMs } from '@holdfast/api/contract/heartbeats'
 import { expect, test } from 'vitest'
 import { JobClock, startJobs } from '../../../platform/jobs/jobs-fixture.ts'
-import { version } from '../../../platform/version.ts'
 import type { Conversations } from '../../messaging/messages/conversations.ts'
 import { testFaults } from '../intake/node-faults-fixture.ts'
 import { HeartbeatAlarms, type HeartbeatAlarmsOptions } from './heartbeat-alarms.ts'
@@ -18,9 +17,9 @@ const newWatch = (fields: Partial<Watch> = {}): Watch => ({
 })
 
 /** A single node with 1 program, whose interval is 10 s. */
-async function singleNode({ coreVersion = version } = {}) {
+async function singleNode() {
   const clock = new JobClock()
-  const log = testFaults({ clock, coreVersion })
+  const log = testFaults({ clock })
   const { program, channel } = log
   const state = { readOnly: null as string | null, tokens: [{}], channels: [channel], savedWatches: 0 }
   const saved = new Map<string, string>()
@@ -142,7 +141,7 @@ test('suspension and revocation pause monitoring', async () => {
   expect(await node.postsWithin(5000)).toEqual(['alarm'])
   node.state.tokens = []
   node.commit()
-  expect(await node.postsWithin(60_000)).toEqual(['cancelAlarm', 'clearAlarm', 'post'])
+  expect(await node.postsWithin(60_000)).toEqual(['cancelAlarm', 'post'])
   expect(node.view()?.state).toBe('paused')
   node.state.tokens = [{}]
   node.commit()
@@ -161,12 +160,12 @@ test('a deleted alarm rings again while the sender is dead', async () => {
   }
 })
 
-test('an alarm from the rules of 0.4.0 outlasts a restart, and gets its all-clear after the update', async () => {
-  const node = await singleNode({ coreVersion: '0.4.0' })
+test('a taken alarm whose row lacks its state and occurrence outlasts a restart, and gets its all-clear', async () => {
+  const node = await singleNode()
   node.beat()
   expect(await node.postsWithin(60_000)).toEqual(['alarm'])
   node.log.acknowledge()
-  node.log.core.version = version
+  node.log.dropStates()
   await node.crash(0)
   expect(await node.postsWithin(60_000)).toEqual([])
   node.beat()

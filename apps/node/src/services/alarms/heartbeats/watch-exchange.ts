@@ -8,7 +8,6 @@ import * as z from 'zod'
 import type { Standing } from '../../../data/standing.ts'
 import { heartbeatsKind } from '../../../edge/link/protocol.ts'
 import type { Clock } from '../../../platform/clock.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { assignedChannels } from '../../../state/program-channels.ts'
 import { merge, noSilence, toleratedMs, type Watch, watchSchema } from './watch.ts'
 import type { Watched, WatchTable, WatchTableOptions } from './watch-table.ts'
@@ -113,9 +112,7 @@ export class WatchExchange {
   }
 
   flush(): void {
-    const { directory, standing, clock, edgeId, isWorker } = this.#o
-    // An older core closes the link at an unknown frame.
-    if (!coreSupports(directory, 'heartbeats')) return
+    const { standing, clock, edgeId, isWorker } = this.#o
     const send: Send = (frame) => standing.peers?.send(heartbeatsKind, frame)
     for (const beats of batches([...this.#beats])) send({ beats })
     this.#beats.clear()

@@ -4,7 +4,6 @@ import type { Clock } from '../../../platform/clock.ts'
 import { may } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory, EdgeRecord, PersonRecord } from '../../../state/directory.ts'
 import { isServedAt } from '../../../state/edge-scope.ts'
-import { supports } from '../../../state/feature-gates.ts'
 import { newestToken } from '../../../state/newest-token.ts'
 import { assignedChannels } from '../../../state/program-channels.ts'
 import { isOverdue, noSilence, toleratedMs, type Watch, watchSchema } from './watch.ts'
@@ -152,7 +151,6 @@ export class WatchTable {
     const { directory, clock } = this.#o
     return (
       !edge.isGateway &&
-      supports(edge.version, 'heartbeats') &&
       newestToken(directory.sessions, program.id, clock.now()) !== undefined &&
       assignedChannels(directory, program).some((channel) => isServedAt(directory, edge, channel))
     )

@@ -6,7 +6,6 @@ import { inEnglish, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Log } from '../../../log/log.ts'
 import { may } from '../../../state/conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { assignedChannels } from '../../../state/program-channels.ts'
 import type { Enclosure, Received, SpooledAlarm } from './alarm.ts'
 import { AlarmFiles, type AlarmUploads, deferred, type StoredAttachments } from './alarm-files.ts'
@@ -163,8 +162,8 @@ export class AlarmPoster {
 
   /** The data by which other nodes recognize their copies of the alarm. */
   #intakeData({ receivedAt, stamp, kind }: Received, checkedAt: number): Pick<MessageData, 'intake'> {
-    const { clock, directory } = this.#o
-    if (!this.#isCluster || !coreSupports(directory, 'intakeData')) return {}
+    const { clock } = this.#o
+    if (!this.#isCluster) return {}
     return {
       intake: {
         receivedAt: Math.round(clock.now() - (clock.monotonic() - receivedAt)),

@@ -40,7 +40,7 @@ export class TestFacility {
     aheadMs: number
   })[] = []
   readonly channels
-  readonly nodes = new Map<number, { version: string }>()
+  readonly nodes = new Map<number, object>()
   /** Throws to refuse a message. */
   check: (message: MessagePost) => void = () => {}
   onSleep: (ms: number) => void = () => {}
@@ -54,7 +54,6 @@ export class TestFacility {
   source: SourceSettings = { rules: [], presets: [], keysSpanTopics: false }
   readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-intake-'))
   rule: DeviceRule | null = null
-  version = ''
   readonly program
 
   constructor({ networks = [address], channels = ['pumps'] } = {}) {
@@ -95,7 +94,7 @@ export class TestFacility {
   } = {}) {
     const { log } = this
     const clock = { now: () => this.clock.now() + aheadMs, monotonic: () => this.clock.monotonic() }
-    this.nodes.set(no, { version: this.version })
+    this.nodes.set(no, {})
     const db = new Database(':memory:')
     db.exec(
       'CREATE TABLE message (key INTEGER PRIMARY KEY, sender, clientId, at, data, body, kind, revision, UNIQUE (sender, clientId))',

@@ -10,7 +10,6 @@ import { type AlarmSource, faultKeyOf, type Origin } from '../../../state/alarms
 import { stateOf } from '../../../state/alarms/alarm-states.ts'
 import type { ChannelRecord, Directory } from '../../../state/directory.ts'
 import { matches } from '../../../state/duty/silences.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
 import type { Roster } from '../duty/roster.ts'
 import type { AlarmAges } from '../runtime/alarm-ages.ts'
@@ -75,13 +74,11 @@ export function inChannel<T extends SpooledAlarm>(
   const isInUse = liveAlarms.overlay
     .unclearedWithKey(origin, isClear ? former.key : former.alarmKey)
     .some((each) => stateOf(each) !== 'ended')
-  if (!isInUse && coreSupports(directory, 'alarmStates')) return alarm
-  // The all-clear of 0.3.0 would not close an extended key.
-  const isWhole = isClear || !coreSupports(directory, 'alarmLifecycle')
+  if (!isInUse) return alarm
   return {
     ...alarm,
     key: former.key,
-    terms: { ...alarm.terms, alarmKey: isWhole ? former.key : former.alarmKey },
+    terms: { ...alarm.terms, alarmKey: isClear ? former.key : former.alarmKey },
   }
 }
 
@@ -103,7 +100,7 @@ export function alarmFields(
   channel: Channel,
   occasion: Occasion,
 ): AlarmFields {
-  const { directory, alarmAges } = context
+  const { alarmAges } = context
   const { priority, kind, terms } = alarm
   const { ack, alarmKey, isAlarmSource } = terms
   const { content, ...options } = terms.fault
@@ -116,11 +113,10 @@ export function alarmFields(
     ...(!occasion.isPlain && { content }),
     ...(ack && isOver && { isOver: true as const }),
   }
-  const hasStates = coreSupports(directory, 'alarmStates')
   const keyed = {
     priority,
     ...(alarmKey && { alarmKey }),
-    ...(hasStates && Object.keys(fault).length > 0 && { fault }),
+    ...(Object.keys(fault).length > 0 && { fault }),
   }
   if (kind === 'all-clear') {
     const isExpected = alarmKey !== undefined && (isAlarmSource || hasUncleared(context, alarm, channel))
@@ -137,7 +133,7 @@ export function alarmFields(
   if (terms.former === undefined)
     return { ...keyed, ack, ...(terms.occurrence && { occurrence: terms.occurrence }) }
   // The node's own occurrence proves nothing about the fault, so the states must not read it.
-  const unnamed = hasStates && { fault: { ...fault, content, members: [] } }
+  const unnamed = { fault: { ...fault, content, members: [] } }
   return { ...keyed, ...unnamed, ack, occurrence: occurrenceOf(context, alarm, channel, occasion.id) }
 }
 

@@ -1,11 +1,10 @@
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import { priorities } from '@holdfast/api/contract/names'
 import type { Clock } from '../../../platform/clock.ts'
-import { version } from '../../../platform/version.ts'
 import type { Alarm, AlarmSource, Origin } from '../../../state/alarms/alarm.ts'
 import { digestOf } from '../../../state/alarms/alarm-message.ts'
 import { AlarmOverlay } from '../../../state/alarms/alarm-overlay.ts'
-import { rulesFor } from '../../../state/alarms/alarm-rules.ts'
+import { AlarmRules } from '../../../state/alarms/alarm-rules.ts'
 import { stateOf } from '../../../state/alarms/alarm-states.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import type { Report } from '../rules/report.ts'
@@ -20,29 +19,21 @@ const noAlarms: AlarmSource = {
 }
 
 /** A program and a channel. Each message ID is stored once, and the state machine's rules keep the alarms in memory. */
-export function testFaults({
-  clock,
-  coreVersion = version,
-}: {
-  clock: Pick<Clock, 'now'>
-  coreVersion?: string
-}) {
+export function testFaults({ clock }: { clock: Pick<Clock, 'now'> }) {
   const program = {
     ...{ id: 'p', no: 1, name: 'pump', displayName: 'Pump', kind: 'program' },
     ...{ can: ['post'], role: 'member', status: 'active' },
   } as unknown as PersonRecord
   const members = new Map([[1, { role: 'member' }]])
   const channel = { id: 'c', no: 1, kind: 'group', archivedAt: null, members } as unknown as ChannelRecord
-  const core = { version: coreVersion }
   const directory = {
     people: new Map([['p', program]]),
     peopleByNo: new Map([[1, program]]),
     channelsByNo: new Map([[1, channel]]),
-    nodes: new Map([['n', core]]),
     settings: { get: () => ({}) },
   } as unknown as Directory
   const store = new AlarmOverlay(noAlarms)
-  const rules = () => rulesFor(store, directory)
+  const rules = new AlarmRules(store, directory)
   const reports: Report[] = []
   /** The log dates no entry before the previous one. */
   let newestAt = 0
@@ -59,7 +50,7 @@ export function testFaults({
     ids.add(clientId)
     newestAt = Math.max(newestAt, clock.now())
     posts.push(isClear ? 'clear' : ack ? 'alarm' : 'post')
-    rules().post({
+    rules.post({
       ...{ id, clientId, channelNo: 1, senderNo: 1, seq: 0, position: reports.push(report), at: newestAt },
       ...{ ack, occurrence, alarmKey: key, isFromPerson: false, priority: priorities.indexOf(priority) },
       digest: digestOf({ body: text, files: undefined }, { occurrence }),
@@ -81,18 +72,22 @@ export function testFaults({
   const inState = (...states: string[]) =>
     [...store.alarms.values()].filter((alarm) => states.includes(stateOf(alarm)))
   return {
-    ...{ program, channel, core, directory, liveAlarms, posts, counts, listener },
+    ...{ program, channel, directory, liveAlarms, posts, counts, listener },
     faults: new NodeFaults(options as unknown as NodeFaultsOptions),
     ringing: () => inState('ringing').map((alarm) => reportOf(alarm)?.text),
     keys: () => inState('ringing', 'taken').map(({ alarmKey }) => alarmKey),
     acknowledge: () => {
       for (const { id } of inState('ringing'))
-        rules().acknowledge(id, { personNo: 2, at: clock.now(), site: null })
+        rules.acknowledge(id, { personNo: 2, at: clock.now(), site: null })
+    },
+    dropStates: () => {
+      for (const alarm of inState('ringing', 'taken'))
+        store.update({ ...alarm, state: null, fault: null }, 'changed')
     },
     /** Cancels the active alarms, as the deletion of their messages does. */
     remove: () => {
       for (const { id } of inState('ringing', 'taken')) {
-        rules().close(id, 'cancelled', clock.now(), 2)
+        rules.close(id, 'cancelled', clock.now(), 2)
         listener.changed(id)
       }
     },

@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { expect, test } from 'vitest'
+import { messageKey } from '../../../state/keys.ts'
 import { hashOf } from './alarm.ts'
 import { historyLimits } from './history/entry.ts'
 import { address, TestFacility } from './intake-fixture.ts'
@@ -48,28 +49,17 @@ test("a key is readable, and includes the topic unless the source's keys span to
   expect(facility.log.map(({ fault }) => fault?.event)).toEqual([true, true, undefined, undefined, undefined])
 })
 
-test.each([
-  ['0.4.0', 2],
-  ['0.3.0', 1],
-])('beside a node of %s, a fault has the key of that release', async (version, parts) => {
-  const { facility } = withRule()
-  facility.version = version
-  const node = facility.start()
-  for (const payload of [{ text: 'hot' }, { text: 'cool', clear: true }]) await publish(node, payload)
-  const key = hashOf(['mqtt', address, '', 'pump'])
-  expect(facility.log.map(({ alarmKey }) => alarmKey?.split('\n'))).toEqual([
-    [key, expect.any(String)].slice(0, parts),
-    [key],
-  ])
-  expect(facility.log[0]).not.toHaveProperty('fault')
-})
-
 test('an alarm of 0.4.0 keeps its key until its all-clear', async () => {
   const { facility, keys } = withRule()
-  facility.version = '0.4.0'
+  const stored = {
+    channel: 'pumps',
+    id: 'm',
+    text: 'hot',
+    ack,
+    alarmKey: hashOf(['mqtt', address, '', 'p3']),
+  }
+  facility.log.push({ ...stored, key: messageKey(1, 1), at: facility.clock.now(), aheadMs: 0 })
   const node = facility.start()
-  await publish(node, { text: 'hot', key: 'p3' })
-  facility.nodes.set(1, { version: '0.5.0' })
   for (const more of [{}, { clear: true }, {}]) await publish(node, { text: 'hotter', key: 'p3', ...more })
   expect(keys()).toEqual([...Array(3).fill(hashOf(['mqtt', address, '', 'p3'])), `p3|pump|${address}`])
 })

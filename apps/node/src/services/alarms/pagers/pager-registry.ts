@@ -8,7 +8,6 @@ import type { Home } from '../../../data/standing.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import type { Answer } from '../../../state/alarms/alarm.ts'
 import { type Directory, isBarred } from '../../../state/directory.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { pagerSessionId } from '../../../state/pager-session.ts'
 import { addressKey, RateLimiter } from '../../../trust/rate-limit.ts'
 import type { Presence } from '../../devices/presence/presence.ts'
@@ -197,10 +196,7 @@ export class PagerRegistry {
     const clientId = answer
       ? randomUUID()
       : `ack-${hash('sha256', alarmId({ from, id: shown })).slice(0, 24)}`
-    const reply = coreSupports(directory, 'alarmLifecycle') && {
-      shown,
-      ...(isAnswer(answer) && answer && { answer }),
-    }
+    const reply = { shown, ...(isAnswer(answer) && answer && { answer }) }
     const frame: OperationFrame =
       operation?.t === 'silence'
         ? { ...operation, channel, id: clientId }

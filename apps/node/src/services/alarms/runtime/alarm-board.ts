@@ -21,7 +21,6 @@ import {
 } from '../../../state/alarms/alarm-view.ts'
 import { mayRead } from '../../../state/conversation.ts'
 import type { EntriesEffect, PendingEffect } from '../../../state/effects.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { Agenda } from './agenda.ts'
 import type { AlarmAges } from './alarm-ages.ts'
 import { timersOf } from './alarm-deadlines.ts'
@@ -88,7 +87,6 @@ export class AlarmBoard {
   #version = 0
   /** The facility's time minus the monotonic time, when the version last rose because of it. */
   #clockOffsetMs = 0
-  #hasLifecycle = false
   #sweepAt = Number.NEGATIVE_INFINITY
   #queue = new Map<string, PendingEffect>()
   #overlay: QueuedAlarms
@@ -198,7 +196,6 @@ export class AlarmBoard {
 
   async start(listener: BoardListener): Promise<void> {
     this.#listener = listener
-    this.#hasLifecycle = coreSupports(this.#o.directory, 'alarmLifecycle')
     await this.#reload()
   }
 
@@ -254,9 +251,9 @@ export class AlarmBoard {
     return { ...own, actions: offeredActions(context, alarm, personNo, facts) }
   }
 
-  /** Catches up with the queue, the channels' members, handovers, silences and the core's version. */
+  /** Catches up with the queue, the channels' members, handovers and silences. */
   update(): void {
-    const { clock, directory, presence, roster } = this.#o
+    const { clock, presence, roster } = this.#o
     this.replayIfDue()
     this.#refreshAll(this.#audiences.update(this.#open.values()))
     if (this.#isSpoolStale) this.#applySpool()
@@ -268,10 +265,6 @@ export class AlarmBoard {
     if (clock.monotonic() >= this.#sweepAt) this.#sweep()
     this.#router.reset()
     this.#agenda.run([this.#version, presence.version, roster.doubtsClock], (id) => this.#reroute(id))
-    if (this.#hasLifecycle !== coreSupports(directory, 'alarmLifecycle')) {
-      this.#hasLifecycle = !this.#hasLifecycle
-      this.#refreshAll([...this.#open.keys()])
-    }
   }
 
   #sweep(): void {

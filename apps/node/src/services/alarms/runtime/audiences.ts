@@ -25,7 +25,7 @@ export class Audiences {
     const previous = this.#shared
     this.#shared = new Map()
     return [...alarms]
-      .filter(({ alarm }) => followsMembers(this.#directory, alarm))
+      .filter(({ alarm }) => followsMembers(alarm))
       .filter(({ alarm, recipients }) => this.of(alarm, previous) !== recipients)
       .map(({ alarm }) => alarm.id)
   }
@@ -33,7 +33,7 @@ export class Audiences {
   /** @param previous an unchanged audience keeps its identity */
   of(alarm: Alarm, previous?: ReadonlyMap<string, ReadonlySet<number>>): ReadonlySet<number> {
     const key = `${alarm.channelNo} ${alarm.senderNo}`
-    const isShared = followsMembers(this.#directory, alarm) && !this.#isStale
+    const isShared = followsMembers(alarm) && !this.#isStale
     const known = isShared ? this.#shared.get(key) : undefined
     if (known !== undefined) return known
     const people = recipientsOf(this.#source(), this.#directory, alarm)

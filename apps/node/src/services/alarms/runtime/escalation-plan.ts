@@ -5,7 +5,6 @@ import { ringsOnce } from '../../../state/alarms/alarm-states.ts'
 import { firstTextSeq } from '../../../state/alarms/alarm-view.ts'
 import { targetReachesSomeone } from '../../../state/alarms/channel-reach.ts'
 import type { Directory } from '../../../state/directory.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import type { AlarmAges } from './alarm-ages.ts'
 import type { BoardAlarm } from './alarm-board.ts'
 import { type Chain, helpTimer } from './alarm-deadlines.ts'
@@ -25,14 +24,12 @@ interface ReachingStep extends Pick<PlannedStep, 'afterMs' | 'roles' | 'round'> 
 export class EscalationPlan {
   readonly #directory: Directory
   readonly #ages: AlarmAges
-  readonly #hasLifecycle: boolean
   readonly #members = new Map<number, Set<number>>()
   readonly #steps = new Map<string, ReachingStep[]>()
 
   constructor({ directory, ages }: { directory: Directory; ages: AlarmAges }) {
     this.#directory = directory
     this.#ages = ages
-    this.#hasLifecycle = coreSupports(directory, 'alarmLifecycle')
   }
 
   /** A channel's steps and their repeats, without the targets that reach nobody, are paused, or may not read the alarm. Default: a new alarm. */
@@ -79,8 +76,7 @@ export class EscalationPlan {
         : [],
     )
     const isAnyoneMissing = this.missing(current).next().done === false
-    if (alarm.taken !== null && (!this.#hasLifecycle || alarm.isEscalationTaken || !isAnyoneMissing))
-      return chains
+    if (alarm.taken !== null && (alarm.isEscalationTaken || !isAnyoneMissing)) return chains
     const timer = timerOf(alarm)
     const requestedStep = alarm.escalatedEarly?.step ?? 0
     const hasStarted =

@@ -12,7 +12,6 @@ import { type Alarm, type HelpRequest, helpId, revisionId } from '../../../state
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { storedRoles } from '../../../state/duty/admit.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
 import type { Conversations } from '../../messaging/messages/conversations.ts'
 import { Agenda } from './agenda.ts'
@@ -198,7 +197,7 @@ export class Escalator {
       escalates: {
         ...current.ref,
         step,
-        ...(seq > 0 && coreSupports(directory, 'linkedCopies') && { seq }),
+        ...(seq > 0 && { seq }),
         ...(revision !== null && { revision }),
         ...(roles.length > 0 && { roles }),
         ...(due.round > 0 && { replaces: step - policy.steps.length }),

@@ -17,12 +17,11 @@ import { alarmMessageOf } from '../../../state/alarms/alarm-message.ts'
 import { performOnAlarm } from '../../../state/alarms/alarm-operations.ts'
 import { AlarmOverlay } from '../../../state/alarms/alarm-overlay.ts'
 import type { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
-import { rulesFor } from '../../../state/alarms/alarm-rules.ts'
+import { AlarmRules } from '../../../state/alarms/alarm-rules.ts'
 import { isWaiting } from '../../../state/alarms/alarm-states.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { isDutyOperation, isSilenceOperation } from '../../../state/duty/admit.ts'
 import type { PendingEffect } from '../../../state/effects.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import type { Conversations } from '../../messaging/messages/conversations.ts'
 import { type AlarmContent, alarmTexts, storedContent } from './alarm-content.ts'
 
@@ -44,6 +43,7 @@ export const concernsAlarms = ({ name, data, views }: PendingEffect): boolean =>
 /** The stored alarms with a site's queued operations applied in order. On a core node, the queue is always empty. */
 export class QueuedAlarms extends AlarmOverlay {
   readonly #o: QueuedAlarmsOptions
+  readonly #rules: AlarmRules
   /** The ID of the alarm that each queued message opened or joined, by the message's `alarmId`. */
   readonly #alarmOfMessage = new Map<string, string>()
   /** The texts of queued messages and edits, by channel number and the message's position. */
@@ -62,6 +62,7 @@ export class QueuedAlarms extends AlarmOverlay {
   constructor(options: QueuedAlarmsOptions) {
     super(options.rows)
     this.#o = options
+    this.#rules = new AlarmRules(this, options.directory)
   }
 
   /** @returns the IDs of the alarms that the operation changed */
@@ -141,11 +142,6 @@ export class QueuedAlarms extends AlarmOverlay {
     this.#changed.add(alarm.id)
   }
 
-  /** Chosen for each operation, because the core may be updated while this node runs. */
-  get #rules() {
-    return rulesFor(this, this.#o.directory)
-  }
-
   #place({ personNo, clientId }: PendingEffect): number {
     const position = queuedPositions + this.#positions.size + 1
     this.#positions.set(`${personNo} ${clientId}`, position)
@@ -189,7 +185,7 @@ export class QueuedAlarms extends AlarmOverlay {
     if (isStored || personNo !== alarm.senderNo || body === before?.body) return
     this.#contents.set(key, { ...before, body, data: editedData(before?.data, data) ?? {} })
     const isNote = before?.data?.ack === undefined
-    this.#rules.edit?.(alarm.id, { clientId, position: this.#place(entry), textSeq, isNote, at })
+    this.#rules.edit(alarm.id, { clientId, position: this.#place(entry), textSeq, isNote, at })
   }
 
   /** An operation that the core will reject must not silence an alarm meanwhile. */
@@ -231,14 +227,11 @@ export class QueuedAlarms extends AlarmOverlay {
       : this.get(this.#o.rows.ofMessage(channelNo, target ?? 0)?.id ?? '')
     if (alarm?.channelNo !== channelNo) return
     if (name === 'delete') {
-      const hasOpened = queued ? alarmId(queued) === alarm.id : target === alarm.seq
       this.#deleted.add(`${channelNo} ${queued ? this.positionOf(alarm, queued.id) : target}`)
-      const ends = coreSupports(this.#o.directory, 'linkedCopies')
-        ? this.#newestReport(alarm) === undefined
-        : hasOpened
+      const ends = this.#newestReport(alarm) === undefined
       // A deleted alarm that was taken must not ring again.
       if (ends && !this.#rules.close(alarm.id, 'cancelled', at, personNo))
-        this.#rules.markCleared?.(alarm.id, at, personNo)
+        this.#rules.markCleared(alarm.id, at, personNo)
     } else if (name === 'edit') this.#edit(entry, alarm)
     else this.#respond(entry, alarm)
   }

@@ -9,7 +9,6 @@ import { Job } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import { isWaiting } from '../../../state/alarms/alarm-states.ts'
 import type { TimelineRecord } from '../../../state/alarms/timeline-spans.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import type { AlarmBoard } from '../runtime/alarm-board.ts'
 import type { StoredCopies } from '../runtime/unstored/stored-copies.ts'
 import { PendingRecords } from './pending-records.ts'
@@ -100,14 +99,14 @@ export class TimelineWriter implements Part {
   }
 
   #collect(): void {
-    const { timeline, directory, nodeCalls, standing, logger } = this.#o
+    const { timeline, nodeCalls, standing, logger } = this.#o
     // The watch needs the rings so far, and adds the skips.
     const rings = timeline.take()
     this.routing?.update()
     for (const id of this.#ended) timeline.forget(id)
     this.#ended.clear()
     const records = [...rings, ...timeline.take()]
-    if (records.length === 0 || !coreSupports(directory, 'alarmTimeline')) return
+    if (records.length === 0) return
     const { name } = nodeCalls.find(undefined)
     const place = standing.home === null ? { node: name } : placeOf({ name, isGateway: standing.isGateway })
     for (const record of records) Object.assign(record.detail, place)

@@ -22,9 +22,9 @@ const rule = {
   target: { kind: 'mail', to: [] as string[] },
 } as const
 
-test('a report keeps a valid text, and an older node sends none', () => {
-  const older = { ...facts, message: 'Low on space.' }
-  expect(reported.parse([offline, older])).toStrictEqual([offline, older])
+test('a report keeps a valid text, and needs none', () => {
+  const plain = { ...facts, message: 'Low on space.' }
+  expect(reported.parse([offline, plain])).toStrictEqual([offline, plain])
 })
 
 test.each([

@@ -8,10 +8,8 @@ import type { Standing } from '../../../data/standing.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import type { Wording } from '../../../platform/texts.ts'
 import { within } from '../../../platform/within.ts'
-import { legacyAlertKey, storedAlertKey } from '../../../state/alert-key.ts'
-import type { NotifiedChanges } from '../../../state/alert-settings.ts'
+import { legacyAlertKey } from '../../../state/alert-key.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
 import { withSummary } from './alert-relations.ts'
 import { withoutErasedNames } from './alert-texts.ts'
@@ -182,13 +180,10 @@ export class AlertsService implements Part {
         record: async (changes) => {
           // The next leader must not find a mail recorded as sent without its deferred recipients.
           await this.#delivery.mailer.record(id)
-          await proposer.propose('alert.notified', systemActor, {
-            rule: id,
-            changes: coreSupports(directory, 'nodeTexts') ? changes : withoutTexts(changes),
-          })
+          await proposer.propose('alert.notified', systemActor, { rule: id, changes })
         },
         unrecorded: this.#unrecorded.of(id, target),
-        keyOf: (alert) => storedAlertKey(directory, alert),
+        keyOf: alertKey,
         scrub: this.#scrub,
         isMuted: (alert) => this.#mutedUntil(alert) !== null,
         hasAlarm: (rule, alert) => this.#delivery.hasAlarm(rule, alert),
@@ -198,12 +193,3 @@ export class AlertsService implements Part {
     }
   }
 }
-
-const withoutTexts = (changes: NotifiedChanges): NotifiedChanges =>
-  Object.fromEntries(
-    Object.entries(changes).map(([key, entry]) => {
-      if (entry === null) return [key, null]
-      const { text: _, ...english } = entry
-      return [key, english]
-    }),
-  )

@@ -1,7 +1,6 @@
 import { type AlertRule, alertKey, isFacilityAlert } from '@holdfast/api/contract/alerts'
 import { textFields } from '@holdfast/api/contract/node-text'
-import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
+import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
 import { isActive, type NodeFault, type NodeFaults } from '../../alarms/intake/node-faults.ts'
 import type { OpenAlert } from './collector.ts'
 import { digest, type Notification } from './notification.ts'
@@ -9,7 +8,6 @@ import { digest, type Notification } from './notification.ts'
 const idPrefix = 'alert-'
 
 export interface ChannelPostsOptions {
-  directory: Directory
   faults: NodeFaults
 }
 
@@ -58,7 +56,6 @@ export class ChannelPosts {
   /** The first has the key of a new alarm. 0.4.0 uses a hash, and clears only that. */
   #faultsOf(poster: Poster, alert: OpenAlert): [NodeFault, ...NodeFault[]] {
     const former = { ...poster, idPrefix, key: idPrefix + digest(alertKey(alert)) }
-    if (!coreSupports(this.#o.directory, 'alarmStates')) return [former]
     const key = isFacilityAlert(alert.code) ? alert.code : `${alert.code}\n${alert.node}`
     return [{ ...former, key }, former]
   }

@@ -17,7 +17,6 @@ function facility() {
     name,
     state: world.link,
     since: 7,
-    version: '0.3.0',
     isRelay: false,
     isGateway: false,
     ...more,

@@ -13,7 +13,6 @@ import * as z from 'zod'
 import type { Clock } from '../../../platform/clock.ts'
 import { wording } from '../../../platform/texts.ts'
 import { within } from '../../../platform/within.ts'
-import { supports } from '../../../state/feature-gates.ts'
 import { withinLimits } from './alert-texts.ts'
 
 export const collectorLimits = {
@@ -104,7 +103,7 @@ export interface CollectorOptions {
   scrub: <Named extends Alert>(alert: Named) => Named
   /** The other cluster members. */
   members: () => { id: string; name: string; isReachable: boolean }[]
-  edges: () => Pick<EdgeView, 'id' | 'name' | 'state' | 'since' | 'version' | 'isRelay' | 'isGateway'>[]
+  edges: () => Pick<EdgeView, 'id' | 'name' | 'state' | 'since' | 'isRelay' | 'isGateway'>[]
   fetch: (nodeId: string) => Promise<ReportedAlert[]>
 }
 
@@ -179,12 +178,7 @@ export class AlertCollector {
   #sources(): Source[] {
     const { memberMaxAgeMs, edgeMaxAgeMs, alertsPerNode, alertsPerEdge } = collectorLimits
     const members = this.#o.members().filter(({ isReachable }) => isReachable)
-    const edges = this.#o
-      .edges()
-      .filter(
-        ({ state, isRelay, version }) =>
-          state === 'connected' && (!isRelay || supports(version, 'relayCalls')),
-      )
+    const edges = this.#o.edges().filter(({ state }) => state === 'connected')
     return [
       ...members.map(({ id, name }) => ({ id, name, maxAgeMs: memberMaxAgeMs, maxAlerts: alertsPerNode })),
       ...edges.map(({ id, name, isRelay }) => ({

@@ -7,7 +7,6 @@ import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import type { EdgeLog } from '../../../edge/edge-log.ts'
 import { Job } from '../../../platform/jobs/job.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { EdgeReport, fingerprintOf } from './edge-report.ts'
 import { type NodeAlertsOptions, shareAlerts } from './node-alerts.ts'
 import { SiteNotifier, type SiteNotifierOptions } from './site-notifier.ts'
@@ -28,7 +27,7 @@ export function edgeAlertsPart(
   options: EdgeAlertsOptions,
   log: Pick<EdgeLog, 'state' | 'peers' | 'replier'>,
 ): Part {
-  const { nodeCalls, directory, alerts, faults } = options
+  const { nodeCalls, alerts, faults } = options
   const canReport = () => log.state.isLive
   const notifier = faults && new SiteNotifier({ ...options, faults, link: () => log.state })
   const report = new EdgeReport({ ...options, alerts: notifier ?? alerts, canReport })
@@ -39,7 +38,7 @@ export function edgeAlertsPart(
   })
   const run = () => {
     report.update()
-    if (!canReport() || !coreSupports(directory, 'edgeAlertReports')) {
+    if (!canReport()) {
       announced = null
       return
     }

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import { setImmediate } from 'node:timers/promises'
 import { type AlertRule, alertKey } from '@holdfast/api/contract/alerts'
 import { inEnglish, msg, personValue } from '@holdfast/api/contract/node-text'
@@ -5,8 +6,6 @@ import { expect, test } from 'vitest'
 import { testValues } from '../../../data/node-values-fixture.ts'
 import { Alerts } from '../../../platform/alerts.ts'
 import { verbatim, wording } from '../../../platform/texts.ts'
-import { version } from '../../../platform/version.ts'
-import { legacyAlertKey } from '../../../state/alert-key.ts'
 import { type Notified, withChanges } from '../../../state/alert-settings.ts'
 import { erasedPersonName } from '../../../state/erased.ts'
 import { testFaults } from '../../alarms/intake/node-faults-fixture.ts'
@@ -279,10 +278,12 @@ const alertOf = (code: string, more: Partial<OpenAlert> = {}): OpenAlert => ({
 test('an alarm under the key of 0.4.0 gets its all-clear after the update', async () => {
   const { world, start } = facility(ringing)
   const { run } = start()
-  world.log.core.version = '0.4.0'
+  const { program, channel, faults } = world.log
+  const key = `alert-${hash('sha256', JSON.stringify(alertKey(disk))).slice(0, 32)}`
+  const fault = { program, channel, key, idPrefix: 'alert-' }
+  await faults.raise(fault, 'Disk', { withinMs: 60_000, from: 'any' }, `${disk.since} ${disk.level}`)
   await run(40, [disk])
-  expect(world.log.keys()).toEqual([expect.stringMatching(/^alert-[\da-f]{32}$/)])
-  world.log.core.version = version
+  expect(world.log.keys()).toEqual([key])
   await run(40, [])
   expect([world.log.posts, world.log.keys()]).toEqual([['alarm', 'clear'], []])
 })
@@ -412,11 +413,11 @@ test('an alert that begins and ends between 2 retries is reported', async () => 
   expect(world.texts.join()).toContain('Resolved: clock')
 })
 
-test('the update of the last node neither repeats nor resolves an alert', async () => {
+test('an alert that becomes facility-wide is neither repeated nor resolved', async () => {
   const { world, start } = facility()
   const { run } = start()
   const token = { ...disk, code: 'token-expiry:ups' }
-  world.keyOf = legacyAlertKey
+  world.keyOf = ({ node, code }) => `${node} ${code}`
   await run(40, [token])
   world.keyOf = alertKey
   await run(400, [token])

@@ -176,7 +176,7 @@ export class RuleNotifier {
     return withChanges(this.#o.recorded(), this.#unrecorded)
   }
 
-  /** Some keys change when the last core node is updated. An all-clear quotes its entry, so an erasure changes that too. */
+  /** A key changes when a release makes its alert facility-wide. An all-clear quotes its entry, so an erasure changes that too. */
   #updateEntries(): void {
     for (const [key, entry] of Object.entries(this.#notified())) {
       const [currentKey, scrubbed] = [this.#o.keyOf(entry), this.#o.scrub(entry)]

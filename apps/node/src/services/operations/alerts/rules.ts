@@ -7,14 +7,12 @@ import type {
 } from '@holdfast/api/contract/alerts'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { features } from '@holdfast/api/contract/features'
 import { msg, personValue } from '@holdfast/api/contract/node-text'
 import type { Authority } from '../../../data/authority.ts'
 import { newId } from '../../../platform/random.ts'
 import { alertSenderName } from '../../../state/built-in-programs.ts'
 import { callerActor } from '../../../state/commands.ts'
 import { admit, may } from '../../../state/conversation.ts'
-import { coreSupports } from '../../../state/feature-gates.ts'
 import { caFingerprints } from '../../../trust/certificate-problem.ts'
 import type { Delivery } from './delivery.ts'
 
@@ -86,11 +84,6 @@ export class AlertRules {
     }
     if (rule.target.kind !== 'channel')
       throw new HoldfastError('bad-request', msg`Only a rule that posts to a channel can ring.`)
-    if (!coreSupports(directory, 'alertAlarms'))
-      throw new HoldfastError(
-        'conflict',
-        msg`A rule that rings needs version ${features.alertAlarms} on every core node; update them first.`,
-      )
     return { ...rule, ackWithinMs }
   }
 

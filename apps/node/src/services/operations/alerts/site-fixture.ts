@@ -22,7 +22,7 @@ export function testSite({ isRelay = false } = {}) {
   let report = new EdgeReport({ alerts, clock, values, canReport })
   let recorded: Record<string, Notified> = {}
   const core = startJobs({}, { clock })
-  const pier = { id: 'pier', name: 'pier', since: null, version: '', isRelay, isGateway: false }
+  const pier = { id: 'pier', name: 'pier', since: null, isRelay, isGateway: false }
   const collector = new AlertCollector({
     clock,
     own: () => ({ name: 'core', alerts: [] }),

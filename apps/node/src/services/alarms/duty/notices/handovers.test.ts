@@ -70,7 +70,7 @@ function facility() {
     { days: weekdays, from: '18:00', to: '06:00', people: [ben] },
   ]
   control('duty.update', { role, changes: { shifts } })
-  // The role is no longer new, like one that 0.4.0 has left.
+  // The role is no longer new.
   clock.at += hourMs
   const notices = () =>
     db

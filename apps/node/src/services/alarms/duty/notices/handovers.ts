@@ -13,7 +13,6 @@ import type { PersonRecord } from '../../../../state/directory.ts'
 import { isDutyOperation } from '../../../../state/duty/admit.ts'
 import { type DutyRecord, recordedRoleIds } from '../../../../state/duty/record.ts'
 import type { DutyRole } from '../../../../state/duty/roles.ts'
-import { coreSupports } from '../../../../state/feature-gates.ts'
 import { settingUpdatedAt } from '../../../../state/settings/settings.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
 import { historyRetentionJob } from '../history/history-retention.ts'
@@ -29,7 +28,7 @@ const handoverLimits = {
   checkEveryMs: 5000,
   /** The changes within this time cost 1 check. */
   gatherMs: 200,
-  /** A role without a record is new if it was saved this recently. Otherwise an earlier release has left it. */
+  /** A role without a record is new if it was saved this recently. The holders of any other role are recorded without a notice. */
   newRoleMs: 60_000,
   /** A clock that is behind the previous leader's by less than this waits, instead of undoing a handover. */
   clockSkewMs: 60_000,
@@ -97,7 +96,6 @@ export class Handovers implements Part {
 
   async #check(): Promise<void> {
     const { directory, roster, clock, standing, home, values } = this.#o
-    if (!coreSupports(directory, 'dutyHistory')) return
     if (home?.state.isLive) this.#siteActsFrom = -Infinity
     const isResponsible =
       home === null ? standing.leads() : !home.state.isLive && clock.monotonic() >= this.#siteActsFrom

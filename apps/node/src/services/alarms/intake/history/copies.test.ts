@@ -6,10 +6,9 @@ import { TestFacility } from '../intake-fixture.ts'
  * `-2` isolates node 2, `+2` reconnects it, `!2` restarts it, and a number waits that many seconds.
  * @returns the stored messages, with `c` for an all-clear that closes nothing
  */
-async function stored(steps: string, { aheadMs = 0, version = '' } = {}): Promise<string> {
+async function stored(steps: string, { aheadMs = 0 } = {}): Promise<string> {
   const facility = new TestFacility()
   facility.rule = { ack: { withinMs: 60_000, from: 'any' }, minPriority: 'normal' }
-  facility.version = version
   const start = (no: number) => facility.start({ no, aheadMs: no === 2 ? aheadMs : 0, sleepsTakeTime: false })
   const nodes = { 1: start(1), 2: start(2) }
   for (const step of steps.split(' ')) {
@@ -93,11 +92,10 @@ test.each([
     expect(await stored(steps, { aheadMs }), `${aheadMs} ms ahead`).toMatch(/Fc*$/)
 })
 
-test('a cleared fault ends cleared with a wrong clock, and beside older nodes', async () => {
+test('a cleared fault ends cleared with a wrong clock', async () => {
   const steps = '-2 F12 30 C12 600 +2'
   expect(await stored(steps, { aheadMs: 240_000 })).toMatch(/C$/)
   expect(await stored(steps, { aheadMs: -240_000 })).toBe('FC')
-  expect(await stored(steps, { version: '0.3.0' })).toBe('FC')
 })
 
 test('a node that is slightly behind waits for the next message before it posts a replaced state', async () => {

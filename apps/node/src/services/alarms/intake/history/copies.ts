@@ -110,7 +110,7 @@ function hasSameStamp({ alarm, recent, after }: Comparison, entry: Entry): boole
   )
 }
 
-/** A message without a time of receipt, from a single node or an older cluster, may have waited for any time. */
+/** A message without a time of receipt, such as a single node stores, may have waited for any time. */
 function isSimultaneous({ alarm, receivedAt }: Comparison, queued: SpooledAlarm, entry: Entry): boolean {
   const at = receivedAt + queued.at - alarm.at
   return (entry.receivedAt == null ? at - entry.at : Math.abs(at - entry.receivedAt)) <= historyLimits.skewMs

@@ -33,17 +33,17 @@ export interface Notification {
 
 /** A message or an alarm with its whole text. All pagers share the object. */
 export interface Item extends Omit<Notification, 'buttons'> {
-  /** Of an alarm: its deadline in ms since 1970. An older core forwards neither this nor `isAboutPeople`. */
+  /** Of an alarm: its deadline in ms since 1970. */
   dueAt?: number
   /** A roll call or a request for help. */
   isAboutPeople?: true
-  /** Of an alarm whose message is only `withoutText`. An older core does not forward this. */
+  /** Of an alarm whose message is only `withoutText`. */
   isHidden?: true
   /** It waits in a spool, so its button only silences it. */
   unstored?: AlarmRef
   /** The content that a button acknowledges. */
   alarm?: AlarmRef & { shown: string; isRollCall: boolean }
-  /** Further buttons, for a notification with this item alone. An older edge node ignores them. */
+  /** Further buttons, for a notification with this item alone. */
   offers?: (AlarmRef & { shown: string; actions: (PagerAction | 'help')[] }) | undefined
 }
 

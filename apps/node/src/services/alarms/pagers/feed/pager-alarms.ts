@@ -9,7 +9,6 @@ import { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
 import { accessTo, alarmRefOf, mayManage } from '../../../../state/alarms/alarm-view.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { matches, subjectOf } from '../../../../state/duty/silences.ts'
-import { coreSupports } from '../../../../state/feature-gates.ts'
 import type { Roster } from '../../duty/roster.ts'
 import type { AlarmBoard } from '../../runtime/alarm-board.ts'
 import type { AlarmFeed } from '../../runtime/alarm-feed.ts'
@@ -185,11 +184,7 @@ export class PagerAlarms {
       const channelNo = directory.channels.get(entry.channel)?.no ?? 0
       return overlay.get(this.#rows.ofMessage(channelNo, entry.target ?? 0)?.id ?? '')
     }
-    const alarm = overlay.ofRef(entry)
-    // Under the older rules, an alarm does not take the text of a message that joins it.
-    const hasOwnText =
-      alarm?.closed === null && !opens(entry, alarm) && !coreSupports(directory, 'alarmLifecycle')
-    return hasOwnText ? undefined : alarm
+    return overlay.ofRef(entry)
   }
 
   /** The silent page for an alarm that ended before the pager had it; none for an edit or a queued repeat. */

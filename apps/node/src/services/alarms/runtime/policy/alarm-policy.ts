@@ -19,7 +19,6 @@ import { callerActor } from '../../../../state/commands.ts'
 import { may, mayRead } from '../../../../state/conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../../state/directory.ts'
 import { demandRole, storedRoles } from '../../../../state/duty/admit.ts'
-import { demandFeature } from '../../../../state/feature-gates.ts'
 import { withOutageGaps } from './outage-gaps.ts'
 
 /** Escalation steps and alarm templates. See DESIGN.md. */
@@ -85,10 +84,6 @@ export class AlarmPolicyService implements Part, AlarmPolicyApi {
     const ringFirst = value.ringFirst && [
       ...new Set(value.ringFirst.map((role) => demandRole(directory, role).id)),
     ]
-    // An older node would ignore these fields.
-    if ([ringFirst, value.repeat, value.clearWithinMs].some((each) => each !== undefined))
-      demandFeature(directory, 'dutyRoles')
-    if (value.allowsShelving !== undefined) demandFeature(directory, 'alarmStates')
     await this.#proposer.propose('alarmPolicy.set', callerActor(caller), {
       ...value,
       channel,

@@ -15,8 +15,6 @@ export interface DeferredMailsOptions {
   values: Pick<NodeValues, 'read' | 'note' | 'forget'>
   /** The rule's replicated queue, by mail ID. */
   recorded: () => Record<string, DeferredMail>
-  /** False while a core node runs an older version. */
-  canRecord: () => boolean
   record: (changes: DeferredChanges) => Promise<unknown>
 }
 
@@ -70,9 +68,9 @@ export class DeferredMails {
   }
 
   async #recordAll(): Promise<void> {
-    const { recorded, canRecord, record } = this.#o
+    const { recorded, record } = this.#o
     this.#settle(Object.entries(this.#unrecorded).filter(([id, entry]) => !entry && !(id in recorded())))
-    while (canRecord() && Object.keys(this.#unrecorded).length > 0) {
+    while (Object.keys(this.#unrecorded).length > 0) {
       const changes = Object.entries(this.#unrecorded).slice(0, changesPerCommand)
       await record(Object.fromEntries(changes))
       this.#settle(changes)

@@ -4,7 +4,6 @@ import { inEnglish, msg } from '@holdfast/api/contract/node-text'
 import { oneLine } from '@holdfast/api/contract/printable'
 import type { Authority } from '../../../../data/authority.ts'
 import { systemActor } from '../../../../state/commands.ts'
-import { coreSupports } from '../../../../state/feature-gates.ts'
 import { isRestoreDrill, refuseInRestoreDrill } from '../../../../state/restore-drill.ts'
 import type { Notification } from '../notification.ts'
 import type { Duty } from '../notifier.ts'
@@ -91,7 +90,6 @@ export class Mailer {
         ...{ ruleId, values, alerts, clock },
         submit: (mail, recipients) => this.#submit(mail, recipients),
         recorded: () => directory.settings.get(`alerts.deferred.${ruleId}`),
-        canRecord: () => coreSupports(directory, 'deferredMail'),
         record: (changes) => proposer.propose('alert.deferred', systemActor, { rule: ruleId, changes }),
       })
     this.#queues.set(ruleId, queue)

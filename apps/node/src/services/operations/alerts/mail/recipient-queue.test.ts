@@ -15,13 +15,12 @@ function relay() {
   const codes = new Map<string, number>()
   const attempts: string[] = []
   const delivered: string[] = []
-  const log = { mails: {} as Record<string, DeferredMail>, hasQuorum: true, isSupported: true }
+  const log = { mails: {} as Record<string, DeferredMail>, hasQuorum: true }
   const start = (node = { values, alerts }) =>
     new RecipientQueue({
       ruleId: 'ar_1',
       ...node,
       recorded: () => log.mails,
-      canRecord: () => log.isSupported,
       record: async (changes) => {
         if (!log.hasQuorum) throw new Error('no quorum')
         log.mails = withChanges(log.mails, changes)
@@ -139,19 +138,16 @@ test.each(['all', 'own'] as const)(
   },
 )
 
-test.each(['hasQuorum', 'isSupported'] as const)(
-  'without %s, the sender keeps the mail across a restart',
-  async (flag) => {
-    const { log, codes, delivered, start, run } = relay()
-    log[flag] = false
-    codes.set('bo@site', 451)
-    const queue = start()
-    await queue.send(mail('alert'))
-    // A failure keeps the notifier from recording the mail as sent.
-    expect(await queue.record().catch(() => 'failed')).toBe(log.hasQuorum ? undefined : 'failed')
-    expect(log.mails).toEqual({})
-    codes.clear()
-    await run(start(), 600, { duty: 'none' })
-    expect(delivered.slice(2)).toEqual(['alert bo@site'])
-  },
-)
+test('without a quorum, the sender keeps the mail across a restart', async () => {
+  const { log, codes, delivered, start, run } = relay()
+  log.hasQuorum = false
+  codes.set('bo@site', 451)
+  const queue = start()
+  await queue.send(mail('alert'))
+  // A failure keeps the notifier from recording the mail as sent.
+  expect(await queue.record().catch(() => 'failed')).toBe('failed')
+  expect(log.mails).toEqual({})
+  codes.clear()
+  await run(start(), 600, { duty: 'none' })
+  expect(delivered.slice(2)).toEqual(['alert bo@site'])
+})
