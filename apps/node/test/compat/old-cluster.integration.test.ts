@@ -72,7 +72,9 @@ describe.each(cases)('a cluster of $version, $scenario', ({ scenario, ...release
     if (hasCurrentRules(release)) expect(keptDatabases).toEqual([true, true, true])
     else {
       expect(report.indexesWithoutThird).toEqual([frozen.appliedIndex, absent.appliedIndex])
-      expect(keptDatabases).toEqual([true, scenario === 'unapplied', false])
+      if (scenario === 'as-recorded') expect(keptDatabases).toEqual([true, false, false])
+      // Of 2 members at the same position, the later one copies the other if that has already continued.
+      else expect([keptDatabases[0] || keptDatabases[1], keptDatabases[2]]).toEqual([true, false])
     }
   })
 
