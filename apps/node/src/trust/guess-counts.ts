@@ -22,8 +22,11 @@ interface Count {
 }
 
 interface Counts {
-  /** By where they come from: an address, a browser, a device. */
-  bySource: Lru<string, Count>
+  /**
+   * By where they come from (an address, a browser, a device), in the order of their last guess. It is not an `lru`: one of
+   * those measures 1,800 bytes against 220, which is 32 MB more when an attacker tries 20,000 names.
+   */
+  bySource: Map<string, Count>
   /** Of all sources that nobody has signed in from. */
   strangers: Count
 }
@@ -47,7 +50,7 @@ export class GuessCounts {
   /** Milliseconds until the source, or strangers together (null), may guess again; `free` guesses cost no wait. */
   waitMs(name: string, source: string | null, free: number): number {
     const counts = this.#names.peek(name)
-    return this.#wait(source === null ? counts?.strangers : counts?.bySource.peek(source), free)
+    return this.#wait(source === null ? counts?.strangers : counts?.bySource.get(source), free)
   }
 
   /** The longest wait of anybody who guesses at the name. */
@@ -61,12 +64,14 @@ export class GuessCounts {
   /** Counts a guess before it is judged. @returns what takes it back; with `all`, everything that this source got wrong */
   add(name: string, source: string, isStranger: boolean): (share: 'one' | 'all') => number {
     const counts = this.#names.peek(name) ?? {
-      bySource: lru<string, Count>(this.#bounds.maxSources),
+      bySource: new Map<string, Count>(),
       strangers: { guesses: 0, at: 0 },
     }
     this.#names.set(name, counts)
-    const own = this.#fresh(counts.bySource.peek(source))
-    counts.bySource.set(source, own)
+    const own = this.#fresh(counts.bySource.get(source))
+    counts.bySource.delete(source)
+    const [oldest = source] = counts.bySource.set(source, own).keys()
+    if (counts.bySource.size > this.#bounds.maxSources) counts.bySource.delete(oldest)
     const undoOwn = this.#count(own)
     if (isStranger) counts.strangers = this.#fresh(counts.strangers)
     const undoStranger = isStranger ? this.#count(counts.strangers) : () => {}
