@@ -1,4 +1,9 @@
-/** The node's log on disk: numbered files of JSON lines. Files are never renamed, so a reader's position stays valid. */
+/**
+ * The node's log on disk: numbered files of JSON lines. Files are never renamed, so a reader's position stays valid.
+ *
+ * pino-roll 4.0 cannot keep the size limit, because it rotates only when its queue is empty: with a limit of 1 MB, a steady flood
+ * of 40 MB ended up in one file. Loading it also measures 40 ms of processor time and 9 MB of resident memory.
+ */
 import { appendFileSync } from 'node:fs'
 import { appendFile, mkdir, readdir, rm, stat } from 'node:fs/promises'
 import { join } from 'node:path'

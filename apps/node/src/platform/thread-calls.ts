@@ -1,4 +1,9 @@
-/** Questions to a worker thread and its answers, in any order. */
+/**
+ * Questions to a worker thread and its answers, in any order.
+ *
+ * Matching them by hand is cheaper than a library. Built on birpc 4.2, this file is 11 lines shorter, but a call measures 11 µs of
+ * the main thread's processor time instead of 5, and an error in a message without an answer is lost instead of logged.
+ */
 import { isMarkedAsUntransferable, parentPort, type ResourceLimits, Worker } from 'node:worker_threads'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { isDiskFull } from './disk.ts'

@@ -1,8 +1,14 @@
 /**
  * Reads the files at the top of a squashfs 4.0 (the kernel's Documentation/filesystems/squashfs.rst), as a bundle's payload
- * is one. So a bundle is opened on machines without squashfs-tools, in containers too:
+ * is one:
  *
  *   1 superblock · 2 the inode of the root · 3 its directory's entries · 4 a file's inode · 5 its blocks and its fragment
+ *
+ * `unsquashfs` and `veritysetup` cannot replace this file and verity.ts, for 2 reasons:
+ * - An update runs `dpkg --install` on a machine without a mirror, and both programs are optional in Debian. Where they are
+ *   missing, dpkg unpacks a package that depends on them, leaves it unconfigured and exits with 1, so the update fails.
+ * - `unsquashfs` reads the file by itself, so it would parse whatever the file's owner writes there after the check. This
+ *   reader gets only blocks that match the signed hash tree, without needing the disk space for a private copy.
  */
 import { createHash } from 'node:crypto'
 import { createWriteStream, rmSync } from 'node:fs'

@@ -1,6 +1,7 @@
 /**
  * The hash tree of dm-verity, format 1 with SHA-256 and blocks of 4096 bytes, without a superblock (the kernel's
- * Documentation/admin-guide/device-mapper/verity.rst). RAUC appends it to a bundle's payload.
+ * Documentation/admin-guide/device-mapper/verity.rst). RAUC appends it to a bundle's payload. squashfs.ts explains why
+ * `veritysetup` is not used.
  */
 import { createHash } from 'node:crypto'
 
