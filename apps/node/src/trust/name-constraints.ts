@@ -1,11 +1,16 @@
 /**
- * The names that an authority may issue for (RFC 5280, section 4.2.1.10). Reading and writing takes the few lines below,
- * because a node reads them at every start, and the X.509 library takes a tenth of a second to load.
+ * The names that an authority may issue for (RFC 5280, section 4.2.1.10). A node reads them at every start,
+ * so this file uses asn1js and not the X.509 library, which takes a tenth of a second to load.
  */
+
 import { X509Certificate } from 'node:crypto'
-import { BlockList, isIP } from 'node:net'
+import { isIP } from 'node:net'
 import { domainToASCII } from 'node:url'
+import { Constructed, Primitive, Sequence } from 'asn1js'
+import ipaddr from 'ipaddr.js'
 import { localNetworks } from '../platform/address-scope.ts'
+import { Networks } from '../platform/networks.ts'
+import { childAt, childrenOf, contextClass, extensionOf, isTagged } from './der.ts'
 
 export interface PermittedNames {
   /** Each with all names below it. */
@@ -48,8 +53,7 @@ export const publicOf = ({ hostnames, addresses }: PermittedNames): string[] => 
 /** Whether an authority with these limits may issue for a host name or an address; null: it has none. */
 export function permits(permitted: PermittedNames | null, name: string): boolean {
   if (permitted === null) return true
-  const version = isIP(name)
-  if (version !== 0) return listOf(permitted.addresses).check(name, version === 4 ? 'ipv4' : 'ipv6')
+  if (isIP(name) !== 0) return new Networks(permitted.addresses).has(name)
   const wanted = domainToASCII(name).replace(/\.$/, '')
   return permitted.hostnames.some((each) => wanted === each || wanted.endsWith(`.${each}`))
 }
@@ -67,107 +71,52 @@ export function permittedOf(
   return { hostnames: within(hostnames), ipAddresses: within(ipAddresses) }
 }
 
-function listOf(addresses: readonly string[]): BlockList {
-  const list = new BlockList()
-  for (const address of addresses) {
-    const { base, bits, type } = partsOf(address)
-    list.addSubnet(base, bits, type)
-  }
-  return list
-}
-
-function partsOf(address: string): { base: string; bits: number; type: 'ipv4' | 'ipv6' } {
-  const [base = '', bits] = address.split('/')
-  const type = isIP(base) === 4 ? 'ipv4' : 'ipv6'
-  return { base, bits: bits === undefined ? widthOf[type] : Number(bits), type }
-}
-const widthOf = { ipv4: 32, ipv6: 128 } as const
-
-/** Tags of DER (X.690): a sequence, and the context-specific ones of RFC 5280. */
-const tags = { sequence: 0x30, octets: 0x04, permitted: 0xa0, hostname: 0x82, address: 0x87 } as const
-/** The identifier of the extension, 2.5.29.30, as it stands in a certificate. */
-const identifier = Buffer.from('0603551d1e', 'hex')
+/** The context-specific tags of `permittedSubtrees`, `dNSName` and `iPAddress`. */
+const tags = { permitted: 0, hostname: 2, address: 7 } as const
+const tagged = (tagNumber: number) => ({ idBlock: { tagClass: contextClass, tagNumber } })
 export const nameConstraintsId = '2.5.29.30'
 
 /** The extension's value, DER. */
 export function nameConstraints({ hostnames, addresses }: PermittedNames): Buffer {
   const subtrees = [
-    ...hostnames.map((name) => value(tags.hostname, Buffer.from(name, 'ascii'))),
-    ...addresses.map((address) => value(tags.address, maskedBytes(address))),
-  ].map((name) => value(tags.sequence, name))
-  return value(tags.sequence, value(tags.permitted, Buffer.concat(subtrees)))
+    ...hostnames.map(
+      (name) => new Primitive({ ...tagged(tags.hostname), valueHex: Buffer.from(name, 'ascii') }),
+    ),
+    ...addresses.map((address) => new Primitive({ ...tagged(tags.address), valueHex: maskedBytes(address) })),
+  ].map((name) => new Sequence({ value: [name] }))
+  const permitted = new Constructed({ ...tagged(tags.permitted), value: subtrees })
+  return Buffer.from(new Sequence({ value: [permitted] }).toBER())
 }
 
 /** What the authority of a certificate may issue for; null: it is not limited. */
 export function permittedNames(certificate: string): PermittedNames | null {
-  const { raw } = new X509Certificate(certificate)
-  const at = raw.indexOf(identifier)
-  if (at === -1) return null
-  // Between the identifier and the value may stand that it is critical.
-  const extension = valuesIn(raw.subarray(at + identifier.length)).find(({ tag }) => tag === tags.octets)
-  const [constraints] = valuesIn(extension?.content ?? Buffer.alloc(0))
-  const permitted = valuesIn(constraints?.content ?? Buffer.alloc(0)).find(
-    ({ tag }) => tag === tags.permitted,
-  )
-  const names = valuesIn(permitted?.content ?? Buffer.alloc(0)).flatMap(({ content }) => valuesIn(content))
-  const of = (wanted: number) => names.flatMap(({ tag, content }) => (tag === wanted ? [content] : []))
+  const constraints = extensionOf(new X509Certificate(certificate), nameConstraintsId)
+  if (constraints === undefined) return null
+  const subtrees = childrenOf(constraints).find((each) => isTagged(each, tags.permitted))
+  const names = childrenOf(subtrees).map((subtree) => childAt(subtree, 0))
+  const of = (tag: number) =>
+    names.flatMap((name) =>
+      name instanceof Primitive && isTagged(name, tag) ? [Buffer.from(name.valueBlock.valueHexView)] : [],
+    )
   return {
     hostnames: of(tags.hostname).map((name) => name.toString('ascii')),
     addresses: of(tags.address).map(addressText),
   }
 }
 
-function value(tag: number, content: Buffer): Buffer {
-  const { length } = content
-  const size = length < 0x80 ? [length] : length < 0x100 ? [0x81, length] : [0x82, length >> 8, length & 0xff]
-  return Buffer.concat([Buffer.from([tag, ...size]), content])
-}
-
-/** The values that stand one after the other; what is cut off ends the list. */
-function valuesIn(bytes: Buffer): { tag: number; content: Buffer }[] {
-  const found: { tag: number; content: Buffer }[] = []
-  let at = 0
-  while (at + 2 <= bytes.length) {
-    const tag = bytes.readUInt8(at)
-    const first = bytes.readUInt8(at + 1)
-    const more = first < 0x80 ? 0 : first & 0x7f
-    if (more > 2 || at + 2 + more > bytes.length) break
-    const length = more === 0 ? first : bytes.readUIntBE(at + 2, more)
-    const start = at + 2 + more
-    if (start + length > bytes.length) break
-    found.push({ tag, content: bytes.subarray(start, start + length) })
-    at = start + length
-  }
-  return found
-}
-
-/** An address and its mask, as many bytes each. */
+/** A network's first address followed by its mask. */
 function maskedBytes(address: string): Buffer {
-  const { base, bits, type } = partsOf(address)
-  const mask = Array.from({ length: widthOf[type] / 8 }, (_, i) => {
-    const left = Math.min(8, Math.max(0, bits - i * 8))
-    return (0xff << (8 - left)) & 0xff
-  })
-  const whole = type === 'ipv4' ? base.split('.').map(Number) : ipv6Bytes(base)
-  return Buffer.from([...whole.map((byte, i) => byte & (mask[i] ?? 0)), ...mask])
-}
-
-function ipv6Bytes(address: string): number[] {
-  // The URL Standard writes every address in hexadecimal groups, also one that ends as IPv4.
-  const text = new URL(`http://[${address}]`).hostname.slice(1, -1)
-  const [head = '', tail] = text.split('::')
-  const groups = (part: string) =>
-    part === '' ? [] : part.split(':').map((group) => Number.parseInt(group, 16))
-  const [before, after] = [groups(head), groups(tail ?? '')]
-  const gap = tail === undefined ? 0 : 8 - before.length - after.length
-  return [...before, ...Array<number>(gap).fill(0), ...after].flatMap((group) => [group >> 8, group & 0xff])
+  const [family, width] = address.includes(':') ? [ipaddr.IPv6, 128] : [ipaddr.IPv4, 32]
+  const [base, bits = width] = address.split('/')
+  const network = family.networkAddressFromCIDR(`${base}/${bits}`)
+  return Buffer.from([
+    ...network.toByteArray(),
+    ...family.subnetMaskFromPrefixLength(Number(bits)).toByteArray(),
+  ])
 }
 
 function addressText(bytes: Buffer): string {
-  const half = bytes.length / 2
-  const [address, mask] = [bytes.subarray(0, half), bytes.subarray(half)]
-  const bits = [...mask].reduce((sum, byte) => sum + byte.toString(2).replaceAll('0', '').length, 0)
-  if (half === 4) return `${address.join('.')}/${bits}`
-  const groups = Array.from({ length: 8 }, (_, i) => address.readUInt16BE(i * 2).toString(16))
-  return `${new URL(`http://[${groups.join(':')}]`).hostname.slice(1, -1)}/${bits}`
+  const network = ipaddr.fromByteArray([...bytes.subarray(0, bytes.length / 2)])
+  const mask = ipaddr.fromByteArray([...bytes.subarray(bytes.length / 2)])
+  return `${network}/${mask.prefixLengthFromSubnetMask()}`
 }

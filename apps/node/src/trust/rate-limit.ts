@@ -1,4 +1,6 @@
 import { isIPv6 } from 'node:net'
+import ipaddr from 'ipaddr.js'
+import { plainAddress } from '../platform/address-scope.ts'
 import type { Clock } from '../platform/clock.ts'
 import { type Lru, lru } from '../platform/lru.ts'
 import { addressesOf, throughEdge } from '../platform/networks.ts'
@@ -106,15 +108,10 @@ export function addressKey(remote: string): string {
   const [known, told, name] = addressesOf(remote)
   if (told !== undefined && name !== undefined)
     return throughEdge(addressKey(told), { remote: addressKey(known), name })
-  const address = remote.replace(/%.*$/, '').toLowerCase()
-  const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/.exec(address)
-  if (mapped?.[1] !== undefined) return mapped[1]
+  const address = plainAddress(remote).toLowerCase()
   if (!isIPv6(address)) return address
-  const [head = '', tail] = address.split('::')
-  const before = head === '' ? [] : head.split(':')
-  const after = tail === undefined || tail === '' ? [] : tail.split(':')
-  const gap = tail === undefined ? 0 : 8 - before.length - after.length
-  const groups = [...before, ...Array<string>(Math.max(0, gap)).fill('0'), ...after]
-  const network = groups.slice(0, 4).map((group) => Number.parseInt(group, 16).toString(16))
+  const network = ipaddr.IPv6.parse(address)
+    .parts.slice(0, 4)
+    .map((group) => group.toString(16))
   return `${network.join(':')}::/64`
 }

@@ -2,15 +2,17 @@
  * A relay: hands on what clients say as it comes, and what a node answers. TLS is between these two, so nothing can be read here. The node
  * learns by a header, with a proof of this relay, whose connection it is.
  */
+
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import type { Config } from '../../config/config.ts'
 import type { Part } from '../../data/part.ts'
+import { unmapped } from '../../platform/address-scope.ts'
 import { DeadPeers } from '../../platform/dead-peers.ts'
 import type { Prove } from '../../trust/relay-proof.ts'
 import { clientAddress } from '../server/client-address.ts'
 import { listen } from '../server/listen.ts'
 import { ManagedListeners } from '../server/managed-listeners.ts'
-import { helloBytes, plainAddress, provenHeader } from '../server/proxy-header.ts'
+import { helloBytes, provenHeader } from '../server/proxy-header.ts'
 import { readStart } from '../server/read-start.ts'
 import type { ReadyNodes } from '../server/ready-nodes.ts'
 
@@ -130,7 +132,7 @@ export class PassThrough implements Part {
 
 const placeOf = (client: Socket) => ({
   from: clientAddress(client),
-  to: plainAddress(client.localAddress ?? ''),
+  to: unmapped(client.localAddress ?? ''),
   fromPort: client.remotePort ?? 0,
   toPort: client.localPort ?? 0,
 })

@@ -2,18 +2,13 @@
  * The address of a client behind a proxy. One that hands on TCP says it before everything else, one that speaks HTTP in
  * `X-Forwarded-For`. Listed proxies are believed, and relays of the facility by their proof.
  */
+
 import type { IncomingMessage } from 'node:http'
 import { isIP, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
+import { unmapped } from '../../platform/address-scope.ts'
 import { isLoopback, Networks } from '../../platform/networks.ts'
-import {
-  addressIn,
-  headerBytes,
-  helloBytes,
-  isOfRelay,
-  mostHeaderBytes,
-  plainAddress,
-} from './proxy-header.ts'
+import { addressIn, headerBytes, helloBytes, isOfRelay, mostHeaderBytes } from './proxy-header.ts'
 import { readStart } from './read-start.ts'
 
 /** Addresses that a proxy told, by the TCP socket. */
@@ -35,7 +30,7 @@ export const tellAddress = (connection: Duplex, address: string): void => void t
 
 /** The client's address; IPv4 in its own notation also on a dual-stack socket. */
 export function clientAddress(socket: Socket): string {
-  return told.get(below(socket)) ?? plainAddress(socket.remoteAddress ?? '')
+  return told.get(below(socket)) ?? unmapped(socket.remoteAddress ?? '')
 }
 
 export interface ProxiesOptions {
@@ -91,12 +86,12 @@ export class Proxies {
     if (ofThisNode.has(socket)) return void told.set(socket, decodeURIComponent(forwarded))
     if (!this.#trusts(handedOn.get(below(socket)) ?? socket.remoteAddress)) return
     const chain = forwarded.split(',')
-    const client = chain.map((each) => plainAddress(each.trim())).findLast((each) => !this.#trusts(each))
+    const client = chain.map((each) => unmapped(each.trim())).findLast((each) => !this.#trusts(each))
     if (client !== undefined && isIP(client) !== 0 && !isLoopback(client)) told.set(below(socket), client)
   }
 
   #trusts(address: string | undefined): boolean {
-    return this.#any && address !== undefined && this.#trusted.has(plainAddress(address))
+    return this.#any && address !== undefined && this.#trusted.has(unmapped(address))
   }
 }
 

@@ -4,7 +4,10 @@
  * A relay of the facility adds a proof, which covers the header and the client's first TLS record. That record has the client's part of the key
  * exchange: who repeats both from elsewhere is taken for that client, and cannot go on.
  */
+
 import { isIP, isIPv4, SocketAddress } from 'node:net'
+import ipaddr from 'ipaddr.js'
+import { unmapped } from '../../platform/address-scope.ts'
 import { isProven, type Prove, proofBytes } from '../../trust/relay-proof.ts'
 
 const signature = Buffer.from('0d0a0d0a000d0a515549540a', 'hex')
@@ -79,33 +82,18 @@ export function addressIn(header: Buffer): string | null {
   if (header[0] === textSignature[0]) return addressInText(header.toString('latin1'))
   const bytes = families[header[13] as keyof typeof families]
   if (header[12] !== 0x21 || bytes === undefined || header.length < headBytes + bytes) return null
-  const address = header.subarray(headBytes, headBytes + bytes)
-  if (bytes === 4) return address.join('.')
-  const groups = Array.from({ length: 8 }, (_, i) => address.readUInt16BE(i * 2).toString(16)).join(':')
-  return plainAddress(new SocketAddress({ address: groups, family: 'ipv6' }).address)
+  const address = ipaddr.fromByteArray([...header.subarray(headBytes, headBytes + bytes)])
+  return ipaddr.process(address.toString()).toString()
 }
 
 function addressInText(line: string): string | null {
   const [, version, address = ''] = textLine.exec(line) ?? []
   if (isIP(address) !== Number(version)) return null
-  return version === '4' ? address : plainAddress(new SocketAddress({ address, family: 'ipv6' }).address)
+  return version === '4' ? address : unmapped(new SocketAddress({ address, family: 'ipv6' }).address)
 }
 
-const mappedPrefix = '::ffff:'
-
-/** IPv4 in its own notation also on a dual-stack socket. */
-export const plainAddress = (address: string): string =>
-  address.startsWith(mappedPrefix) ? address.slice(mappedPrefix.length) : address
-
-/** An address as its 4 or 16 bytes. */
+/** An address as its 4 or 16 bytes. A socket that has closed has no address, which is sent as `::`. */
 function bytesOf(address: string): Buffer {
-  if (isIPv4(address)) return Buffer.from(address.split('.').map(Number))
-  const [head = '', tail] = (address.split('%')[0] ?? '').split('::')
-  const groups = (text: string) => text.split(':').filter(Boolean)
-  const [before, after] = [groups(head), groups(tail ?? '')]
-  const zeros = Array.from({ length: Math.max(0, 8 - before.length - after.length) }, () => '0')
-  const bytes = Buffer.alloc(16)
-  for (const [i, group] of [...before, ...zeros, ...after].slice(0, 8).entries())
-    bytes.writeUInt16BE(Number.parseInt(group, 16) || 0, i * 2)
-  return bytes
+  const [plain = ''] = address.split('%')
+  return Buffer.from(ipaddr.parse(isIP(plain) === 0 ? '::' : plain).toByteArray())
 }

@@ -11,6 +11,7 @@ import type { Listeners } from '../../../data/changes.ts'
 import type { Part, Status } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import { appliancePaths } from '../../../machine/paths.ts'
+import { unmapped } from '../../../platform/address-scope.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
@@ -196,7 +197,7 @@ export class Intake implements Part {
 
   forProtocol(protocol: ProtocolName): ProtocolIntake {
     this.#drops.announce(protocol)
-    const senderAt = (address: string) => ({ address: plain(address), protocol })
+    const senderAt = (address: string) => ({ address: unmapped(address), protocol })
     const drop: ProtocolIntake['drop'] = (address, reason, detail) =>
       this.#drops.add(
         { ...senderAt(address), programId: this.#heardFrom(address)?.program.id },
@@ -250,7 +251,7 @@ export class Intake implements Part {
   #entryAt(address: string): DeviceProgram | undefined {
     let found: DeviceProgram | undefined
     for (const entry of this.#devicePrograms().values()) {
-      if (!entry.networks.has(plain(address))) continue
+      if (!entry.networks.has(unmapped(address))) continue
       if (entry.program.status === 'active' && this.#hasToken(entry)) return entry
       if (found?.program.status !== 'active') found = entry
     }
@@ -290,6 +291,3 @@ export class Intake implements Part {
     this.#programs = null
   }
 }
-
-/** IPv4 in its own notation. */
-const plain = (address: string): string => address.replace(/^::ffff:/, '')

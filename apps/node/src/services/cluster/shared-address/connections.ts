@@ -1,6 +1,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import type { Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { unmapped } from '../../../platform/address-scope.ts'
 
 const acceptedChannel = 'net.server.socket'
 /** Requests in progress usually end within a pause of this length. A busy node never pauses, so the wait is limited. */
@@ -53,7 +54,7 @@ export class SharedConnections {
 
   #add(socket: Socket): void {
     const address = this.#address()
-    if (address === null || socket.localAddress?.replace(/^::ffff:/, '') !== address) return
+    if (address === null || unmapped(socket.localAddress ?? '') !== address) return
     this.#sockets.add(socket)
     socket.once('close', this.#forget)
   }

@@ -1,8 +1,9 @@
 import { readdirSync } from 'node:fs'
-import { BlockList } from 'node:net'
 import type { NetworkInterfaceInfo } from 'node:os'
-import { type AddressScope, addressScope, contains, plainAddress } from '../../../platform/address-scope.ts'
+import ipaddr from 'ipaddr.js'
+import { type AddressScope, addressScope, plainAddress } from '../../../platform/address-scope.ts'
 import { ownInterfaces } from '../../../platform/addresses.ts'
+import { Networks } from '../../../platform/networks.ts'
 
 export type InterfaceAddress = { address: string; cidr: string; family: 'IPv4' | 'IPv6'; scope: AddressScope }
 
@@ -132,22 +133,17 @@ export function announcedAddresses(decision: InterfaceDecision): string[] {
 export function broadcastAddress(entry: InterfaceAddress): string | undefined {
   const prefix = Number(entry.cidr.split('/')[1])
   if (entry.family !== 'IPv4' || !(prefix < 31)) return undefined
-  const value = entry.address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0)
-  const hostMask = 2 ** (32 - prefix) - 1
-  const broadcast = (value | hostMask) >>> 0
-  return [24, 16, 8, 0].map((shift) => (broadcast >>> shift) & 255).join('.')
+  return ipaddr.IPv4.broadcastAddressFromCIDR(entry.cidr).toString()
 }
 
 /** A test whether a sender is on the link of this interface (RFC 6762 section 11). */
 export function onLinkOf(decision: InterfaceDecision): (address: string) => boolean {
-  const list = new BlockList()
-  for (const { address, cidr, family } of decision.addresses)
-    list.addSubnet(address, Number(cidr.split('/')[1]), family === 'IPv4' ? 'ipv4' : 'ipv6')
+  const networks = new Networks(decision.addresses.map(({ cidr }) => cidr))
   return (address) => {
     // Link-local IPv6 networks are the same on all interfaces; the zone tells them apart (Linux: the name).
     const zone = address.split('%')[1]
     const elsewhere = zone !== undefined && !/^\d+$/.test(zone) && zone !== decision.name
-    return !elsewhere && contains(list, plainAddress(address))
+    return !elsewhere && networks.has(plainAddress(address))
   }
 }
 

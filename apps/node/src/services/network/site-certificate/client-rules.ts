@@ -2,11 +2,13 @@
  * Defects that OpenSSL tolerates, but for which Chromium refuses a chain. Android's TLS library is also BoringSSL.
  * The test handshake in `chain.ts` finds the others.
  */
+
 import type { X509Certificate } from 'node:crypto'
 import { msg, type NodeText } from '@holdfast/api/contract/node-text'
+import { BitString, fromBER, Integer } from 'asn1js'
 import { caCertificates } from '../../../trust/certificate-problem.ts'
+import { childAt, childrenOf, extensionOf, oidOf } from '../../../trust/der.ts'
 import { commonName, isRoot } from './chain.ts'
-import { childAt, childrenOf, hexOf } from './formats/der.ts'
 import { refusal } from './refusal.ts'
 
 export interface Defect {
@@ -17,16 +19,15 @@ export interface Defect {
 /** RSA PKCS #1 v1.5 and ECDSA, each with SHA-256, SHA-384 and SHA-512. */
 const signatureOids = /^1\.2\.840\.(113549\.1\.1\.1[123]|10045\.4\.3\.[234])$/
 const pssOid = '1.2.840.113549.1.1.10'
-/** The salt length in bytes, by the encoded OID of SHA-256, SHA-384 and SHA-512. */
-const pssSalts: Record<string, string> = {
-  '608648016503040201': '20',
-  '608648016503040202': '30',
-  '608648016503040203': '40',
+/** The salt length in bytes, by the OID of SHA-256, SHA-384 and SHA-512. */
+const pssSalts: Record<string, number> = {
+  '2.16.840.1.101.3.4.2.1': 32,
+  '2.16.840.1.101.3.4.2.2': 48,
+  '2.16.840.1.101.3.4.2.3': 64,
 }
 const curves = ['prime256v1', 'secp384r1', 'secp521r1']
-const keyUsageOid = '551d0f'
+const keyUsageOid = '2.5.29.15'
 const digitalSignatureBit = 0x80
-const tags = { oid: 0x06, extensions: 0xa3 }
 
 /** @param chain leaf first, with or without its root */
 export function defectsOf(chain: readonly X509Certificate[]): Defect[] {
@@ -71,12 +72,10 @@ export function refuseDefects(chain: readonly X509Certificate[], inService: stri
 }
 
 /** TLS 1.3 always signs with the server's key (RFC 8446, section 4.4.2.2). Without the extension, any usage is allowed. */
-function allowsSigning({ raw }: X509Certificate): boolean {
-  const extensions = childrenOf(childAt({ content: raw }, 0, 0)).find(({ tag }) => tag === tags.extensions)
-  const keyUsage = childrenOf(childAt(extensions, 0)).find((each) => hexOf(childAt(each, 0)) === keyUsageOid)
+function allowsSigning(certificate: X509Certificate): boolean {
+  const keyUsage = extensionOf(certificate, keyUsageOid)
   if (keyUsage === undefined) return true
-  // The first byte of a bit string counts its unused bits.
-  const bits = childAt(childrenOf(keyUsage).at(-1), 0)?.content[1] ?? 0
+  const [bits = 0] = keyUsage instanceof BitString ? keyUsage.valueBlock.valueHexView : []
   return (bits & digitalSignatureBit) !== 0
 }
 
@@ -84,14 +83,19 @@ function hasSupportedKey({ publicKey }: X509Certificate): boolean {
   if (publicKey.asymmetricKeyType === 'rsa') return true
   if (!curves.includes(publicKey.asymmetricKeyDetails?.namedCurve ?? '')) return false
   // Node also names a curve that the key gives as explicit parameters.
-  const algorithm = childAt({ content: publicKey.export({ type: 'spki', format: 'der' }) }, 0, 0)
-  return childrenOf(algorithm)[1]?.tag === tags.oid
+  const { result: key } = fromBER(publicKey.export({ type: 'spki', format: 'der' }))
+  return oidOf(childAt(key, 0, 1)) !== ''
 }
 
 function hasSupportedSignature({ signatureAlgorithmOid, raw }: X509Certificate): boolean {
   if (signatureAlgorithmOid !== pssOid) return signatureOids.test(signatureAlgorithmOid)
   // RFC 4055, section 3.1
-  const [hash, mask, salt] = childrenOf(childAt({ content: raw }, 0, 1, 1))
-  const hashOid = hexOf(childAt(hash, 0, 0))
-  return hexOf(childAt(mask, 0, 1, 0)) === hashOid && hexOf(childAt(salt, 0)) === pssSalts[hashOid]
+  const [hash, mask, salt] = childrenOf(childAt(fromBER(raw).result, 1, 1))
+  const hashOid = oidOf(childAt(hash, 0, 0))
+  const saltBytes = childAt(salt, 0)
+  return (
+    oidOf(childAt(mask, 0, 1, 0)) === hashOid &&
+    saltBytes instanceof Integer &&
+    saltBytes.valueBlock.valueDec === pssSalts[hashOid]
+  )
 }

@@ -1,4 +1,5 @@
 import { isIPv4 } from 'node:net'
+import ipaddr from 'ipaddr.js'
 import { decideInterfaces, readInterfaces } from '../discovery/interfaces.ts'
 
 const mostNetworks = 16
@@ -15,9 +16,5 @@ export function ownNetworks(): string[] {
 /** The network of an address with its prefix; none for IPv6, whose addresses stand beside those of IPv4. */
 export function networkOf(cidr: string): string[] {
   const [address = '', bits = '32'] = cidr.split('/')
-  if (!isIPv4(address)) return []
-  const value = address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0)
-  const size = 2 ** (32 - Number(bits))
-  const first = value - (value % size)
-  return [`${[24, 16, 8, 0].map((shift) => Math.floor(first / 2 ** shift) % 256).join('.')}/${bits}`]
+  return isIPv4(address) ? [`${ipaddr.IPv4.networkAddressFromCIDR(`${address}/${bits}`)}/${bits}`] : []
 }

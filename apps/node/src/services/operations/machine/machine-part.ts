@@ -18,6 +18,7 @@ import type { Part, Parts } from '../../../data/part.ts'
 import { type MachineRequest, machineRequestSchema, monotonicMs } from '../../../machine/machine-request.ts'
 import { appliancePaths } from '../../../machine/paths.ts'
 import { runTool } from '../../../machine/tools.ts'
+import { unmapped } from '../../../platform/address-scope.ts'
 import { AlertSet } from '../../../platform/alerts.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { randomToken } from '../../../platform/random.ts'
@@ -137,7 +138,7 @@ export function machinePart(options: MachineOptions): Part {
   async function submit(node: string | undefined, request: MachineRequest, caller: Caller): Promise<void> {
     const target = nodeCalls.find(node)
     const isDirect = target.id === folder.identity.nodeId && config.trustedProxies.length === 0
-    const input = { request, client: isDirect ? caller.remote.replace(/^::ffff:/, '') : null }
+    const input = { request, client: isDirect ? unmapped(caller.remote) : null }
     await operations.check(target.id, input)
     await audit(target, request, caller).catch((error: unknown) => {
       // The last node of a cluster has no quorum when its turn to shut down comes.
