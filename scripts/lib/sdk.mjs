@@ -88,7 +88,8 @@ async function types(root) {
   try {
     await must(
       join(root, 'node_modules/.bin/tsc'),
-      ['-p', 'scripts/lib/sdk.tsconfig.json', '--outDir', made],
+      // `npm run typecheck` checks these files. Parallel checkers would each resolve the same types again.
+      ['-p', 'scripts/lib/sdk.tsconfig.json', '--noCheck', '--singleThreaded', '--outDir', made],
       {
         cwd: root,
         env: process.env,
