@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { Agent, request as httpsRequest } from 'node:https'
 import type { Fetch } from '@holdfast/api/client/api'
+import { httpBounds } from '../src/http/limits/bounds.ts'
 
 export interface Answer {
   status: number
@@ -24,6 +25,12 @@ export interface HttpsCaller {
   close(): void
 }
 
+/**
+ * A node that stalls while its keep-alive timeout expires closes the connection, even if a request has arrived meanwhile. The
+ * caller therefore closes idle connections long before. Without a timeout, Node's agent would keep them for ever.
+ */
+const idleMs = httpBounds.keepAliveMs / 2
+
 export function httpsCaller(options: {
   port: () => number
   ca: () => string
@@ -32,7 +39,7 @@ export function httpsCaller(options: {
   retriesIdleClose?: boolean
 }): HttpsCaller {
   const { localAddress } = options
-  const agent = new Agent({ keepAlive: true })
+  const agent = new Agent({ keepAlive: true, timeout: idleMs })
   const call: HttpsCaller['call'] = (path, callOptions = {}) =>
     new Promise<Answer>((resolve, reject) => {
       const { method = 'GET', headers = {}, body, trustNobody } = callOptions
