@@ -12,9 +12,11 @@ const packagesTimeoutMs = 900_000
 const kubernetesTimeoutMs = 1_800_000
 /** Of `expect.poll`, which by itself gives up after a second. */
 const expect = { poll: { timeout: 30_000 } }
-const maxWorkers = availableParallelism()
+const cores = availableParallelism()
+/** Unit tests end a run. The additional worker keeps the processor busy while another waits for a timer or a thread. */
+const unitWorkers = cores + 1
 /** Integration tests spend much of their time waiting for elections, leases and timeouts. */
-const integrationWorkers = Math.ceil(1.5 * maxWorkers)
+const integrationWorkers = Math.ceil(1.5 * cores)
 
 /**
  * Threads strip the types of what they load by WebAssembly, and V8 may free a wrapper of it that another thread is about to
@@ -124,7 +126,7 @@ export default defineConfig({
           exclude: [...ignored, ...[...integration, ...packages, ...kubernetes, ...machines].flatMap(files)],
           ...sharedWorkers,
           server: { deps: { external: [nativeSources] } },
-          maxWorkers,
+          maxWorkers: unitWorkers,
           sequence: { groupOrder: 1 },
           testTimeout: unitTimeoutMs,
           hookTimeout: unitTimeoutMs,

@@ -11,6 +11,7 @@ import { DeflateRaw, InflateRaw } from 'node:zlib'
 import { vi } from 'vitest'
 import { LocalLog } from '../../../src/log/local-log.ts'
 import { systemClock } from '../../../src/platform/clock.ts'
+import { DeadPeers } from '../../../src/platform/dead-peers.ts'
 import { ThreadCalls } from '../../../src/platform/thread-calls.ts'
 
 const stepMs = { request: 10, sleep: 1000 }
@@ -38,6 +39,8 @@ export class SimulatedTime implements Disposable {
     this.#restore.defer(() => void vi.useRealTimers())
     this.#repairRefresh()
     this.#wrap(systemClock, 'uptime', () => performance.now())
+    // Loopback loses no packets, and reading the kernel's connection table every 10 simulated seconds is slow.
+    this.#wrap(DeadPeers.prototype, 'check', async () => {})
     for (const name of ['push', 'write', 'destroy'])
       this.#wrap(Socket.prototype, name, (call, args) => {
         this.#quietTurns = 0
