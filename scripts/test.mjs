@@ -15,6 +15,7 @@ npm test -- --ci    the CI tier, which includes the quick one: every feature; ne
 npm run test:full   all 3 tiers, including VMs, with a new seed and in shuffled order; needs root
 npm test -- NAME…   the tests of a runner (${runnerNames.join(', ')}),
                     or those with NAME in their path; with --full, under a new seed
+--stalls            pauses the processes of the tests at random, to expose races
 --list              prints the selected files and runs nothing`
 
 const { flags, words } = readArguments()
@@ -36,7 +37,7 @@ if (flags.list) {
 
 function readArguments() {
   const flag = { type: 'boolean' }
-  const options = { ci: flag, full: flag, list: flag, help: flag }
+  const options = { ci: flag, full: flag, stalls: flag, list: flag, help: flag }
   try {
     const { values, positionals } = parseArgs({ options, allowPositionals: true })
     if (!values.help) return { flags: values, words: positionals }
@@ -82,6 +83,8 @@ async function prepareAll() {
     // The admin's types come with its build, its tests run against it, and the node's tests serve it.
     prepare({
       admin: needs('typecheck', 'e2e', 'integration', 'drill', 'packages', 'vm'),
+      // No test of the quick tier reads the manual or a Brotli copy.
+      finish: tier !== 'quick',
     }),
     selects(/sdk-package\.integration/) && installOlderNodes(root),
     (needs('drill') || selects(/(tls-clients|ntfy-\w+)\.integration/)) && installCondaPrograms(root),
@@ -93,6 +96,6 @@ async function prepareAll() {
 async function runAll() {
   const plan = join(root, 'test-results/plan.json')
   mkdirSync(join(root, 'test-results'), { recursive: true })
-  writeFileSync(plan, JSON.stringify({ groups, tier }))
+  writeFileSync(plan, JSON.stringify({ groups, tier, hasStalls: flags.stalls }))
   return (await run(pinnedNode, ['scripts/tests/run.ts', plan], { cwd: root, show: true })).status
 }

@@ -35,13 +35,14 @@ export function toolEnv() {
  * @param options.admin build the admin UI too
  * @param options.etcd whether there must be an etcd; otherwise a line says what a node cannot do without it
  * @param options.background return when a node can serve, and finish the UI in a process that ends with this one
+ * @param options.finish whether to finish the UI with the manual and the Brotli copies, which a node can serve without
  */
-export async function prepare({ admin = true, etcd = false, background = false } = {}) {
+export async function prepare({ admin = true, etcd = false, background = false, finish = true } = {}) {
   await allFinished([
     installPackages().then(() => allFinished([bundleDaemon(), admin && exportUi()])),
     installEtcd(root, { required: etcd }),
   ])
-  if (admin) await finishUi({ background })
+  if (admin && finish) await finishUi({ background })
 }
 
 export async function installPackages() {

@@ -22,7 +22,7 @@ export const runnerNames = [...checks, ...fullRunners, 'short-drill', 'packages'
 
 /**
  * The integration tests of the quick tier. Every other one is in the CI tier by default. A file in this list needs neither root
- * nor a large program, and `npm test` must stay within 6 minutes on two cores.
+ * nor a large program, and `npm test` must stay within 5 minutes on two cores.
  */
 const quickIntegration = [
   // One node.

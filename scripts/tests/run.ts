@@ -12,6 +12,7 @@ import { whenIdle } from './idle.ts'
 import { type FileCost, Queue } from './queue.ts'
 import type { Sums } from './reports.ts'
 import { type Group, type Plan, resultsFolder, runGroup, runsAlone } from './runners.ts'
+import { injectStalls } from './stalls.ts'
 
 /** Tests with real nodes wait for elections, leases and timers about half of the time. */
 const slotsPerCore = 2
@@ -48,6 +49,7 @@ async function runAll(): Promise<void> {
     onDone: record,
   })
   using _filling = whenIdle(() => queue.startExtra())
+  using _stalls = plan.hasStalls ? injectStalls() : null
   const runOne = async (group: Group) => {
     const sums = await runGroup(group, plan, queue).catch((error: Error) => ({
       passed: 0,

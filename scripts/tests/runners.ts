@@ -17,6 +17,8 @@ export interface Plan {
   groups: Group[]
   /** Absent for tests that were selected by name. */
   tier?: 'quick' | 'ci' | 'full'
+  /** Whether to pause processes at random: stalls.ts. */
+  hasStalls?: boolean
 }
 
 export const resultsFolder = join(root, 'test-results')
