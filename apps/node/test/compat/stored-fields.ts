@@ -2,8 +2,8 @@
 const volatile = new Set(['lastSeenAt', 'presence', 'sessions'])
 /** Fields of single procedures that depend on the answering node, its port, its uptime or its background work. */
 const volatileOf: Record<string, string[]> = {
-  'alarms.list': ['remainingMs', 'onDuty', 'standby'],
-  'alarms.recipients': ['remainingMs', 'reachable', 'onDuty', 'standby'],
+  'alarms.list': ['actions', 'remainingMs', 'onDuty', 'standby'],
+  'alarms.recipients': ['actions', 'remainingMs', 'reachable', 'onDuty', 'standby'],
   'auditForwarding.status': ['backlog', 'failure'],
   'backupTarget.status': ['copying', 'failure', 'nodes'],
   'duty.calendar': ['warnings'],

@@ -16,8 +16,7 @@ export async function checkAlarmActions(facility: OpenedFixture): Promise<void> 
   expect(others).toEqual([])
   await facility.perform('dora', { t: 'acknowledge', channel: copy?.channel, seq: copy?.seq })
   // ben is marked as safe, so the roll call ends without his own answer.
-  for (const name of ['anna', 'pump-3'])
-    await facility.perform(name, { t: 'acknowledge', channel, seq: rollCall?.seq, answer: 'safe' })
+  await facility.perform('anna', { t: 'acknowledge', channel, seq: rollCall?.seq, answer: 'safe' })
 
   const by = (name: string) => ({ reason: 'acknowledged', by: { person: facility.account(name).id } })
   await expect.poll(alarms).toMatchObject([

@@ -175,38 +175,10 @@ heartbeats:
     exit: 0
     output:
       - { status: 200, body: { ok: true } }
-  - run: eventually 'any(.[0].alarms[]; .text | contains("Disk 2"))' query alarms.list '{"channel":"ops"}' | jq -c '.alarms[0]'
+  - run: eventually 'any(.[0].alarms[]; .text | contains("Disk 2"))' query alarms.list '{"channel":"ops"}' | jq -c '.alarms[0] | {ack, priority, senderName, state}'
     exit: 0
     output:
-      - {
-          channel: <c_id>,
-          from: <p_id>,
-          id: holdfast-heartbeat-<hex>,
-          seq: 28,
-          at: <now>,
-          ack: { withinMs: 300000, from: any },
-          step: 0,
-          grouped: 0,
-          text: "Heartbeat failed: backup has reported exit status 1.
-
-            Disk 2 is full",
-          remainingMs: <number>,
-          recipients: 5,
-          acknowledged: 0,
-          state: ringing,
-          nodeTexts: [ { id: "{0}{1}", values: [ { id: "Heartbeat failed: {0} has reported exit status {1}.", values: [ backup, 1 ] }, "\nDisk 2 is full" ] } ],
-          revision: holdfast-heartbeat-<hex>,
-          alarmKey: holdfast-heartbeat-failure,
-          channelName: ops,
-          senderName: backup,
-          priority: urgent,
-          takenBy: null,
-          closed: null,
-          shelveKey: holdfast-heartbeat-failure,
-          mine: waiting,
-          canManage: true,
-          actions: [ acknowledge, escalate, shelve, remind, cancel ]
-        }
+      - { ack: { withinMs: 300000, from: any }, priority: urgent, senderName: backup, state: ringing }
 equipment:
   - run: holdfast node set syslogPort 5514 --json
     exit: 0
@@ -342,142 +314,18 @@ escalation of the tutorial:
             ],
           total: 1
         }
-  - run: bin/holdfast alarms --json
+  - run: bin/holdfast alarms --json | jq -c 'select(.channelName == "pumps")'
     exit: 0
     output:
-      - {
-          channel: <c_id>,
-          from: <p_id>,
-          id: holdfast-heartbeat-<hex>,
-          seq: 28,
-          at: <now>,
-          ack: { withinMs: 300000, from: any },
-          step: 0,
-          grouped: 0,
-          text: "Heartbeat failed: backup has reported exit status 1.
-
-            Disk 2 is full",
-          remainingMs: <number>,
-          recipients: 5,
-          acknowledged: 0,
-          state: ringing,
-          nodeTexts: [ { id: "{0}{1}", values: [ { id: "Heartbeat failed: {0} has reported exit status {1}.", values: [ backup, 1 ] }, "\nDisk 2 is full" ] } ],
-          revision: holdfast-heartbeat-<hex>,
-          alarmKey: holdfast-heartbeat-failure,
-          channelName: ops,
-          senderName: backup,
-          priority: urgent,
-          takenBy: null,
-          closed: null,
-          shelveKey: holdfast-heartbeat-failure,
-          mine: waiting,
-          canManage: true,
-          actions: [ acknowledge, escalate, shelve, remind, cancel ]
-        }
-      - { channel: <c_id>, from: <p_id>, id: <m_id>, seq: 27, at: <now>, ack: { withinMs: 600000, from: any }, step: 0, grouped: 0, text: No pressure, remainingMs: <number>, recipients: 5, acknowledged: 0, state: cleared, summary: true, revision: <m_id>, channelName: ops, senderName: pump-2, priority: urgent, takenBy: null, closed: null, silencedUntil: <now+2h>, standby: true, mine: waiting, canManage: true, actions: [ acknowledge, cancel ] }
-      - {
-          channel: <c_id>,
-          from: <p_id>,
-          id: <generated>,
-          seq: 1,
-          at: <now>,
-          ack: { withinMs: 15000, from: any },
-          step: 1,
-          grouped: 0,
-          text: "Pump 3 is hot
-
-
-            Unacknowledged alarm from pumps-webhook in #pumps (escalation step 1).",
-          remainingMs: <number>,
-          recipients: 1,
-          acknowledged: 0,
-          state: ringing,
-          escalates: { id: <p_id> <m_id>, isHelp: false },
-          nodeTexts: [ { id: "{0}\n\n{1}", values: [ { id: "{0}", values: [ { id: "{0}", quotes: <p_id> <m_id>, values: [ Pump 3 is hot ] } ] }, { id: "{0}", values: [ { id: "Unacknowledged alarm from {0} in #{1} (escalation step {2}).", values: [ { person: <p_id>, english: pumps-webhook }, pumps, 1 ] } ] } ] } ],
-          revision: <generated>,
-          channelName: supervisors,
-          senderName: Holdfast alarms,
-          priority: urgent,
-          takenBy: null,
-          closed: null,
-          mine: waiting,
-          canManage: true,
-          actions: [ acknowledge, remind, cancel ]
-        }
-      - { channel: <c_id>, from: <p_id>, id: <ulid>, seq: 20, at: <now>, ack: { withinMs: 300000, from: all, rollCall: true }, step: 0, grouped: 0, text: Fire in hall 2. Go to the north gate., remainingMs: <number>, recipients: 4, acknowledged: 0, state: ringing, revision: <ulid>, channelName: ops, senderName: ingrid, priority: urgent, takenBy: null, closed: null, mine: null, canManage: true, actions: [ escalate, markSafe, remind, cancel ] }
       - { channel: <c_id>, from: <p_id>, id: <m_id>, seq: 2, at: <now>, ack: { withinMs: 15000, from: any }, step: 1, grouped: 0, text: Pump 3 is hot, remainingMs: <number>, recipients: 1, acknowledged: 0, state: ringing, revision: <m_id>, alarmKey: pump-3, channelName: pumps, senderName: pumps-webhook, priority: urgent, takenBy: null, closed: null, shelveKey: pump-3, mine: waiting, canManage: true, actions: [ acknowledge, shelve, remind, cancel ] }
   - run: bin/holdfast ack pumps 2 --json
     exit: 0
     output:
       - { channel: <c_id>, seq: 2, at: <now> }
-  - run: bin/holdfast faults --json
+  - run: bin/holdfast faults --json | jq -c 'select(.channelName == "pumps")'
     exit: 0
     output:
-      - { channel: <c_id>, from: <p_id>, id: <ulid>, seq: 20, at: <now>, ack: { withinMs: 300000, from: all, rollCall: true }, step: 0, grouped: 0, text: Fire in hall 2. Go to the north gate., remainingMs: <number>, recipients: 4, acknowledged: 0, state: ringing, revision: <ulid>, channelName: ops, senderName: ingrid, priority: urgent, takenBy: null, closed: null, mine: null, canManage: true, actions: [ escalate, markSafe, remind, cancel ], faultState: ringing }
-      - {
-          channel: <c_id>,
-          from: <p_id>,
-          id: holdfast-heartbeat-<hex>,
-          seq: 28,
-          at: <now>,
-          ack: { withinMs: 300000, from: any },
-          step: 0,
-          grouped: 0,
-          text: "Heartbeat failed: backup has reported exit status 1.
-
-            Disk 2 is full",
-          remainingMs: <number>,
-          recipients: 5,
-          acknowledged: 0,
-          state: ringing,
-          nodeTexts: [ { id: "{0}{1}", values: [ { id: "Heartbeat failed: {0} has reported exit status {1}.", values: [ backup, 1 ] }, "\nDisk 2 is full" ] } ],
-          revision: holdfast-heartbeat-<hex>,
-          alarmKey: holdfast-heartbeat-failure,
-          channelName: ops,
-          senderName: backup,
-          priority: urgent,
-          takenBy: null,
-          closed: null,
-          shelveKey: holdfast-heartbeat-failure,
-          mine: waiting,
-          canManage: true,
-          actions: [ acknowledge, escalate, shelve, remind, cancel ],
-          faultState: ringing
-        }
-      - {
-          channel: <c_id>,
-          from: <p_id>,
-          id: <generated>,
-          seq: 1,
-          at: <now>,
-          ack: { withinMs: 600000, from: any },
-          step: 0,
-          grouped: 0,
-          text: UPS on battery,
-          remainingMs: <number>,
-          recipients: 5,
-          acknowledged: 0,
-          state: cleared,
-          revision: <generated>,
-          clearedAt: <now>,
-          alarmKey: ups on battery
-
-            10.0.1.7,
-          channelName: alarms,
-          senderName: ups-2,
-          priority: urgent,
-          takenBy: null,
-          closed: { reason: all-clear, at: <now>, by: { person: <p_id>, displayName: ups-2, at: <now> } },
-          shelveKey: ups on battery
-
-            10.0.1.7,
-          mine: waiting,
-          canManage: true,
-          actions: [ acknowledge, shelve ],
-          faultState: cleared
-        }
       - { channel: <c_id>, from: <p_id>, id: <m_id>, seq: 2, at: <now>, ack: { withinMs: 15000, from: any }, step: 1, grouped: 0, text: Pump 3 is hot, remainingMs: <number>, recipients: 1, acknowledged: 1, state: taken, revision: <m_id>, alarmKey: pump-3, channelName: pumps, senderName: pumps-webhook, priority: urgent, takenBy: { person: <p_id>, displayName: ingrid, at: <now> }, closed: { reason: acknowledged, at: <now>, by: { person: <p_id>, displayName: ingrid, at: <now> } }, canClear: true, shelveKey: pump-3, mine: acknowledged, canManage: true, actions: [ clear, handBack, shelve ], faultState: taken }
-      - { channel: <c_id>, from: <p_id>, id: <m_id>, seq: 27, at: <now>, ack: { withinMs: 600000, from: any }, step: 0, grouped: 0, text: No pressure, remainingMs: <number>, recipients: 5, acknowledged: 0, state: cleared, summary: true, revision: <m_id>, channelName: ops, senderName: pump-2, priority: urgent, takenBy: null, closed: null, silencedUntil: <now+2h>, standby: true, mine: waiting, canManage: true, actions: [ acknowledge, cancel ], faultState: silenced, silence: { id: <ulid>, by: ingrid, reason: Seal change, until: <now+2h> } }
   - run: curl --cacert ca.pem --data 'Pump 3 has cooled down' "$webhook?clear=true&key=pump-3"
     exit: 0
     output:

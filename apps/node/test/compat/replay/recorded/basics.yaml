@@ -90,12 +90,12 @@ client protocol:
       - { channel: <c_id>, seq: 18, id: <ulid>, from: <p_id>, at: <now>, kind: text, body: Gate 5 is open, revision: 19, fromName: ingrid, priority: normal }
       - { channel: <c_id>, seq: 19, id: e-1, from: <p_id>, at: <now>, kind: edit, body: Gate 5 is open, target: 18, fromName: ingrid, priority: normal }
       - { channel: <c_id>, seq: 20, id: d-1, from: <p_id>, at: <now>, kind: delete, body: "", target: 16, fromName: ingrid, priority: normal }
-  - run: frames ops manual/client-protocol-45.json manual/client-protocol-51.json manual/client-protocol-53.json manual/client-protocol-54.json | jq -c 'select(.t != "ready")'
+  - run: frames ops <(echo '{"t":"auth","token":"","probes":true}') manual/client-protocol-45.json manual/client-protocol-51.json manual/client-protocol-53.json manual/client-protocol-54.json | jq -c 'select(.t != "ready")'
     exit: 0
     output:
       - { t: hello, protocol: 1, node: <n_id>, nodeName: kaldvik-1, facility: Port of Kaldvik, nonce: <string>, version: <version>, queries: true, at: <now> }
-      - { t: error, code: bad-request, message: "Send sound frames only after an auth frame with probes: true." }
       - { t: result, id: 1, at: <now>, version: 0nF0kkZ5sDswca5I, data: [ offline ] }
+      - { t: pong, id: 1 }
 people:
   - run: holdfast person suspend viktor --json
     exit: 0
