@@ -106,7 +106,7 @@ export class Incidents {
     }
   }
 
-  /** Adds incidents that an older version has stored elsewhere. */
+  /** Adds incidents that were stored elsewhere, unless their codes are known. */
   adopt(incidents: readonly [code: string, Incident][]): void {
     this.#syncOrWait()
     for (const [code, incident] of incidents) if (this.#get(code) === null) this.#change(code, incident)

@@ -36,7 +36,7 @@ export function pauseOf(directory: Directory, channelId: string, targetId: strin
   const account = people.get(authorId ?? '')
   if (account !== undefined && isActive(account) && managesAllChannels(account)) return null
   if (authorId !== undefined) return isPoster(directory, target, authorNo) ? null : 'author-cannot-post'
-  // Before 0.5.0, a manager was not recorded. Pausing all those targets would silence existing sites at their update.
+  // The author is an unknown manager. Pausing every such target would stop escalations that work.
   if (target.kind !== 'announcement') return null
   for (const [no, { role }] of source.members)
     if (role === 'manager' && isPoster(directory, target, no)) return null

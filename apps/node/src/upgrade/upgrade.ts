@@ -1,6 +1,7 @@
 /** Converts the rows that earlier releases stored in cluster.db. DESIGN.md has the rules for a step. */
 import type Database from 'better-sqlite3'
 import { readSetting } from '../state/settings/settings.ts'
+import { rekeyAlertMutes } from './alert-mutes.ts'
 
 export interface UpgradeStep {
   run: (db: Database.Database) => void
@@ -9,7 +10,7 @@ export interface UpgradeStep {
 }
 
 /** In the order in which they run. */
-const steps: readonly UpgradeStep[] = []
+const steps: readonly UpgradeStep[] = [{ run: rekeyAlertMutes, on: 'core' }]
 
 /** Call it after `migrate`, and before anything reads the state. If a step throws, nothing is changed. */
 export function upgradeState(db: Database.Database, list: readonly UpgradeStep[] = steps): void {

@@ -29,7 +29,7 @@ export const baseCode = (code: string): string => code.split(':', 1)[0] ?? code
 export const summaryCodeOf = (code: string): string | null =>
   /^(input-unknown-sender|webhook-unknown-token|duty-unreachable:[^:]+):/.exec(code)?.[1] ?? null
 
-/** A new code changes the keys in replicated settings, so it needs a version gate in the node's state/alert-key.ts. */
+/** A new code changes the keys in replicated settings, so it needs a version gate. The node's upgrade/alert-mutes.ts converts stored mutes. */
 const facilityCodes: ReadonlySet<string> = new Set([
   'alarm-flood',
   'alarm-unanswered',

@@ -134,7 +134,7 @@ export class AlarmRows implements AlarmSource {
     return this.#select(`escalates IN (${taken}) AND +channelNo = ?`, channelNo)
   }
 
-  /** Closed alarms before a place, newest first. Those of 0.4.0 have no state, and may still be taken. */
+  /** Closed alarms before a place, newest first. Those without a stored state may still be taken. */
   endedBefore(channelNos: readonly number[], { at, channelNo, seq }: AlarmPlace, limit: number): Alarm[] {
     const where = `channelNo IN (SELECT value FROM json_each(?)) AND at <= +? AND (+at, +channelNo, +seq) < (?, ?, ?)
       AND +closeReason IS NOT NULL AND ifnull(state, 'ended') = 'ended' ORDER BY at DESC, channelNo DESC, seq DESC LIMIT +?`
@@ -349,8 +349,8 @@ export class AlarmRows implements AlarmSource {
 
 /**
  * Removes a channel's alarms from sequence `from` up to, but excluding, `to`, together with their change notes. Edge nodes
- * need no notes, because they follow the channel's floor. An alarm stays while its current text is at `to` or later, unless only the rules
- * of an earlier release have written it.
+ * need no notes, because they follow the channel's floor. An alarm stays while its current text is at `to` or later, unless it has no
+ * stored state.
  * @returns the IDs of those that were unacknowledged
  */
 export function removeAlarms(rows: RowReader, channelNo: number, from: number, to: number): string[] {

@@ -37,7 +37,7 @@ const actions: Record<AlarmState, Record<ReportKind, ReportAction>> = {
   ended:   { known: 'open',   repeat: 'open',   change: 'open' },
 }
 
-/** A row of an earlier release is never `cleared` once it is closed, or an update would ring the whole history. */
+/** A closed alarm without a stored state is never `cleared`, or the whole history would ring. */
 export function stateOf(alarm: Alarm): AlarmState {
   if (alarm.state !== null) return alarm.state
   if (alarm.closed === null) return 'ringing'
@@ -54,7 +54,7 @@ export function nextState(alarm: Alarm, previous: AlarmState, mustBeCleared: boo
   if (previous === 'ended' || escalates !== null || fault?.summary) return 'ended'
   if (closed.reason === 'all-clear')
     return taken === null && !isReopened(alarm) && !ack.rollCall ? 'cleared' : 'ended'
-  // The rules of 0.3.0 leave `reportedAt` empty, and no all-clear finds such a row once it is closed.
+  // No all-clear finds a closed alarm without `reportedAt`.
   if (closed.reason !== 'acknowledged' || clearedAt !== null || reportedAt === null) return 'ended'
   const isEvent = alarmKey === null || fault?.event === true
   return !isEvent || (mustBeCleared && ack.from === 'any') ? 'taken' : 'ended'

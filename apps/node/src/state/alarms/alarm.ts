@@ -25,7 +25,7 @@ export interface Alarm {
   /** The highest escalation step that was posted; of an escalation, its own step. */
   readonly step: number
   readonly grouped: number
-  /** Messages about other conditions have joined it under the rules of 0.3.0, so an all-clear does not close it. */
+  /** Messages about other conditions have joined it, so an all-clear does not close it. No new alarm is mixed. */
   readonly isMixed: boolean
   /** Number of reminders. A node rings when it grows. */
   readonly reminders: number
@@ -41,7 +41,7 @@ export interface Alarm {
   readonly textSeq: number | null
   /** Identifies the content of the latest message; null: unknown or edited. */
   readonly digest: string | null
-  /** Time of the latest message; null: the rules of 0.3.0 stored all of them. */
+  /** Time of the latest message; null if unknown. Such an alarm may group different faults, and ends when it is closed. */
   readonly reportedAt: number | null
   readonly clearedAt: number | null
   /** The name under which nodes measure the deadline; null: `id`. The alarms of a flapping fault share it. */
@@ -57,7 +57,7 @@ export interface Alarm {
   readonly firstTakenAt: number | null
   /** It opened during a maintenance silence, so its time to acknowledge means nothing. */
   readonly wasSilenced: boolean
-  /** Null: only the rules of an earlier release have written it. Use `stateOf`. */
+  /** Null if it was not recorded; the alarm's next change stores it. Use `stateOf`. */
   readonly state: AlarmState | null
   readonly fault: Fault | null
   /** The texts before the current one that nobody has acknowledged, oldest first. */

@@ -1,6 +1,5 @@
 /** Delivery rules, the mail relay, mutes, and the record of sent notifications. */
 import { type AlertMute, type AlertRule, alertKey, alertLimits } from '@holdfast/api/contract/alerts'
-import { legacyAlertKey } from '../alert-key.ts'
 import {
   type DeferredChanges,
   maxDeferredPerRule,
@@ -111,7 +110,6 @@ const mute: Handler<AlertMute> = (applying, { node, code, minutes }, actor) => {
   const until = applying.at + minutes * 60_000
   const mutes = Object.entries({
     ...directory.settings.get('alerts.mutes'),
-    [legacyAlertKey({ node, code })]: 0,
     [alertKey({ node, code })]: until,
   }).filter(([, end]) => end > applying.at)
   if (mutes.length > alertLimits.mutes)

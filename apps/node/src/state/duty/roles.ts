@@ -33,11 +33,11 @@ export const dutyRoleSchema = z.object({
   handle: z.string(),
   channel: z.string(),
   timeZone: z.string(),
-  /** A person's ID. Absent if the role was created before 0.5.0. */
+  /** A person's ID. Absent if unknown. */
   createdBy: z.string().optional(),
   /** Counts the changes of the plan, but not the overrides. */
   version: z.int(),
-  /** The plan in the form that 0.4.0 reads. It is empty if the role has a `cycle`. */
+  /** The plan as weekly shifts. It is empty if the role has a `cycle`. */
   shifts: z.array(dutyShift.extend({ people: z.array(z.string()) })),
   cycle: cycle.optional(),
   allowsGaps: z.boolean().optional(),

@@ -202,8 +202,8 @@ export const settingsByPrefix = {
       steps: z.array(escalationStep),
       /**
        * For each person or channel in a step, by ID: the access of the author who added it. `from`: the author's first readable sequence.
-       * `byRole`: the ID of an author who was not a manager of the channel. Absent for targets saved before 0.4.0.
-       * `by`: the ID of any author. Absent for targets saved before 0.5.0.
+       * `byRole`: the ID of an author who was not a manager of the channel.
+       * `by`: the ID of any author. Absent if unknown. A target may also lack the whole entry.
        */
       authors: z
         .record(z.string(), z.object({ from: z.number(), byRole: text.optional(), by: text.optional() }))
@@ -253,7 +253,7 @@ export const settingsByPrefix = {
   'duty.holders.': optional(dutyRecordSchema, 'all'),
   /** By program. A removed rule is stored as null, so that edge nodes learn of it. */
   'alarms.rule.': optional(deviceRule, 'program'),
-  /** By program. Its default is that of a source that was created before 0.5.0. */
+  /** By program. A new device gets its own row; for a source without one, a key names the same fault in every MQTT topic. */
   'alarms.source.': setting(sourceSettings, { rules: [], presets: [], keysSpanTopics: true }, 'program'),
   /** By program. A removed heartbeat is stored as null, so that its alarm is still cleared. */
   'heartbeat.': optional(z.object({ everyMs: z.number(), setAt: time }), 'program'),

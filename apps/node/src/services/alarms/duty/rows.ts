@@ -1,4 +1,4 @@
-/** The 1 model of a plan: rows of cells that repeat. A stored cycle and the weekly shifts of 0.4.0 both become rows. */
+/** The 1 model of a plan: rows of cells that repeat. A stored cycle and weekly shifts both become rows. */
 import { dateOf, dayOf } from '@holdfast/api/contract/date-text'
 import { type DutyShift, weekdays } from '@holdfast/api/contract/duty'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'

@@ -8,11 +8,11 @@ import * as z from 'zod'
 import { newId } from '../../../platform/random.ts'
 import { digestOf } from '../../../state/alarms/alarm-message.ts'
 import type { PersonRecord } from '../../../state/directory.ts'
+import { type FormerName, formerKeys } from '../../../upgrade/alarm-keys.ts'
 import type { Decision } from '../rules/decide.ts'
 import type { Report } from '../rules/report.ts'
 import { shortName } from './alarm-text.ts'
 import { faultKeys } from './fault-keys.ts'
-import { type FormerName, formerKeys } from './former-keys.ts'
 
 /** `node`: a heartbeat or an alert. The positions are part of stored message IDs. */
 export const protocolNames = ['syslog', 'snmp', 'smtp', 'mqtt', 'webhook', 'ntfy', 'node'] as const
@@ -33,6 +33,7 @@ export interface Alarm extends Report {
   device?: string | undefined
   /** One of several subjects of a device, such as an MQTT topic. */
   topic?: string | undefined
+  /** Lets the report find an active alarm that has a hashed key. */
   formerName?: FormerName
   /** Not shown. Alarms that differ in it are not repeats. */
   id?: string | undefined
@@ -82,7 +83,7 @@ const termsSchema = z.object({
   fault: faultSchema,
   isAlarmSource: z.boolean(),
   rule: matchedRule.optional(),
-  /** Only of a device. */
+  /** Only of a device: its hashed keys, which an active alarm may have. */
   former: z.object({ key: z.string(), alarmKey: z.string() }).optional(),
 })
 export type Terms = z.infer<typeof termsSchema>
@@ -110,8 +111,8 @@ export const spooledAlarmSchema = z.object({
   kind: z.enum(['fault', 'condition', 'all-clear', 'attachments']),
   /** Equal for alarms that differ only in numbers, as those of a flood do. */
   subject: z.string(),
-  /** `continues`: it repeats the device's previous input, and may be dropped. Only 0.4.0 wrote `periodic`. */
-  run: z.enum(['begins', 'continues', 'periodic']),
+  /** `continues`: it repeats the device's previous input, and may be dropped. */
+  run: z.enum(['begins', 'continues']),
   /** A hash of `Alarm.stamp`. */
   stamp: z.string().optional(),
   /** The time of the latest repeat that arrived while it waited. */
@@ -122,8 +123,7 @@ export const spooledAlarmSchema = z.object({
   attachmentBytes: z.number().optional(),
   /** IDs of the channels that have it already. */
   storedIn: z.array(z.string()),
-  /** Absent in a record of 0.4.0. */
-  terms: termsSchema.optional(),
+  terms: termsSchema,
   request: requestSchema.optional(),
 })
 export type SpooledAlarm = z.infer<typeof spooledAlarmSchema>

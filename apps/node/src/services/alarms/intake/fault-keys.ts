@@ -5,7 +5,6 @@
 import { hash } from 'node:crypto'
 import { limits } from '@holdfast/api/contract/limits'
 import { subkeySeparator } from '../../../state/alarms/alarm.ts'
-import type { Keys } from './former-keys.ts'
 
 /** Together they fit `limits.alarmKeyLength`. */
 const lengths = { name: 80, topic: 58, device: 60 } as const
@@ -16,6 +15,12 @@ export interface FaultName {
   topic?: string | undefined
   /** Absent for a request, whose token identifies its sender. */
   device?: string | undefined
+}
+
+export interface Keys {
+  /** An all-clear with this key also ends the alarms whose keys extend it. */
+  key: string
+  alarmKey: string
 }
 
 export function faultKeys({ name, text, topic, device }: FaultName): Keys {

@@ -22,19 +22,10 @@ export const alertLimits = {
   sendersWithOwnAlert: 5,
 } as const
 
-/** Version 0.4.0 kept the incidents in the spool's journal. */
-const formerIncidentSchema = z.object({
-  level: z.enum(['alert', 'warning']),
-  message: z.string(),
-  count: z.number(),
-  at: z.number(),
-  keepMs: z.number(),
-})
-
 export interface InputAlertsOptions {
   spool: Spool
   alerts: Pick<Alerts, 'raise' | 'clear'>
-  incidents: Pick<Incidents, 'report' | 'end' | 'adopt'>
+  incidents: Pick<Incidents, 'report' | 'end'>
   directory: Pick<Directory, 'people'>
   clock: Clock
   hasProgram: (address: string) => boolean
@@ -43,8 +34,6 @@ export interface InputAlertsOptions {
 /** Raises the alerts about delayed and dropped input. They survive a restart, and contain no alarm text, because all staff see them. */
 export class InputAlerts {
   readonly #o: InputAlertsOptions
-  /** By alert code. */
-  readonly #formerIncidents: Table<z.infer<typeof formerIncidentSchema>>
   /** The time of the latest input, by address. */
   readonly #unknownSenders: Table<number>
   readonly #senderAlerts: AlertSet
@@ -52,18 +41,7 @@ export class InputAlerts {
   constructor(options: InputAlertsOptions) {
     this.#o = options
     this.#senderAlerts = new AlertSet(options.alerts)
-    this.#formerIncidents = options.spool.journal.table('alert', formerIncidentSchema)
     this.#unknownSenders = options.spool.journal.table('unknown-sender', z.number())
-  }
-
-  /** Call it when the spool is loaded. */
-  adoptFormerIncidents(): void {
-    const rows = [...this.#formerIncidents.rows]
-    if (rows.length === 0) return
-    this.#o.incidents.adopt(
-      rows.map(([code, { at, ...rest }]) => [code, { ...rest, since: at, latestAt: at }]),
-    )
-    for (const [code] of rows) this.#formerIncidents.set(code, null)
   }
 
   /** A device whose address has changed would otherwise lose its alarms unnoticed. */

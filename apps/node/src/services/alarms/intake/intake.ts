@@ -22,6 +22,7 @@ import type { Directory, PersonRecord, SessionRecord } from '../../../state/dire
 import { newestToken } from '../../../state/newest-token.ts'
 import type { Trust } from '../../../trust/files.ts'
 import type { SnmpCredentials } from '../../../trust/snmp-keys.ts'
+import { type SpoolUpgradeOptions, upgradeSpool } from '../../../upgrade/spool.ts'
 import type { SessionUse } from '../../identity/auth/session-use.ts'
 import type { Budgets } from '../../messaging/budgets/budgets.ts'
 import { InputLog } from '../rules/input-log.ts'
@@ -54,12 +55,12 @@ const protocols = {
 export interface IntakeOptions
   extends InputPortsOptions,
     Pick<AlarmPosterOptions, 'log' | 'liveAlarms' | 'roster' | 'alarmAges' | 'timeline'>,
-    Pick<InputAlertsOptions, 'incidents'>,
     Pick<SubmitterOptions, 'hasAbsentMember'>,
     Pick<SpoolAnnouncerOptions, 'disk' | 'unstored'> {
   standing: Pick<Standing, 'readOnly' | 'isRemoved'>
   folder: { readonly trust: Trust; readonly path: string }
   directory: Directory
+  incidents: InputAlertsOptions['incidents'] & SpoolUpgradeOptions['incidents']
   db: Database.Database
   messages: Pick<MessagesApi, 'post'>
   uploads: AlarmPosterOptions['uploads']
@@ -161,8 +162,7 @@ export class Intake implements Part {
   }
 
   async start(): Promise<void> {
-    const damaged = await this.spool.load()
-    this.#alerts.adoptFormerIncidents()
+    const damaged = await this.spool.load((changes) => upgradeSpool(changes, this.#o))
     if (damaged > 0) this.#alerts.dropped(null, 'alert', msg`The spool file is damaged.`, damaged)
     if (this.#o.isEdge || this.#o.directory.people.size > 0) await this.ports.start()
     this.#dispatcher.start()

@@ -11,12 +11,12 @@ import { stateOf } from '../../../state/alarms/alarm-states.ts'
 import type { ChannelRecord, Directory } from '../../../state/directory.ts'
 import { matches } from '../../../state/duty/silences.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
+import { formerKeysInUse } from '../../../upgrade/alarm-keys.ts'
 import type { Roster } from '../duty/roster.ts'
 import type { AlarmAges } from '../runtime/alarm-ages.ts'
 import { hearingTimer } from '../runtime/routing/hearing.ts'
-import { hashOf, type Received, type SpooledAlarm, type Terms } from './alarm.ts'
+import { hashOf, type Received, type SpooledAlarm } from './alarm.ts'
 import { utcTime } from './alarm-text.ts'
-import { extendedKey } from './former-keys.ts'
 import { listedId } from './spool/unstored-list.ts'
 
 /** An alarm that has waited this long shows its time of receipt. */
@@ -37,49 +37,14 @@ export type AlarmFields = Pick<MessageData, 'ack' | 'alarmKey' | 'occurrence' | 
 }
 
 type Channel = Pick<ChannelRecord, 'id' | 'no'>
-type Ruled = SpooledAlarm & { terms: Terms }
 
-/** A record that 0.4.0 has spooled gets its terms from the source's alarm rule, as it would have there. */
-export function withTerms<T extends SpooledAlarm>(
-  { settings }: Pick<Directory, 'settings'>,
-  alarm: T,
-): T & Ruled {
-  if (alarm.terms !== undefined) return alarm as T & Ruled
-  const { programId, kind, key, text, priority } = alarm
-  const rule = settings.get(`alarms.rule.${programId}`)
-  const isFault = kind === 'fault' || kind === 'condition'
-  const rings = rule && isFault && priorities.indexOf(priority) >= priorities.indexOf(rule.minPriority)
-  const former = { key, alarmKey: kind === 'fault' ? extendedKey(key, text) : key }
-  const terms: Terms = {
-    ...(rings && { ack: rule.ack }),
-    ...(kind !== 'attachments' && { alarmKey: former.alarmKey, former }),
-    fault: kind === 'fault' ? { event: true } : {},
-    isAlarmSource: rule !== null,
-  }
-  return { ...alarm, terms, priority: rings ? 'urgent' : priority }
-}
-
-/** The alarm with the keys that it uses in a channel: those of an earlier release while a node runs it, or while its alarm is active. */
-export function inChannel<T extends SpooledAlarm>(
-  context: FieldContext,
-  received: T,
-  channel: Channel,
-): T & Ruled {
-  const { directory, liveAlarms } = context
-  const alarm = withTerms(directory, received)
+/** The alarm with the keys that it uses in a channel. They differ from its own while an active alarm has its hashed key. */
+export function inChannel<T extends SpooledAlarm>(context: FieldContext, alarm: T, channel: Channel): T {
   const { former, alarmKey } = alarm.terms
   if (former === undefined || alarmKey === undefined) return alarm
-  const isClear = alarm.kind === 'all-clear'
   const origin = originOf(context, alarm, channel)
-  const isInUse = liveAlarms.overlay
-    .unclearedWithKey(origin, isClear ? former.key : former.alarmKey)
-    .some((each) => stateOf(each) !== 'ended')
-  if (!isInUse) return alarm
-  return {
-    ...alarm,
-    key: former.key,
-    terms: { ...alarm.terms, alarmKey: isClear ? former.key : former.alarmKey },
-  }
+  const keys = formerKeysInUse(context.liveAlarms.overlay, origin, former, alarm.kind === 'all-clear')
+  return keys ? { ...alarm, key: keys.key, terms: { ...alarm.terms, alarmKey: keys.alarmKey } } : alarm
 }
 
 export interface Occasion {
@@ -96,7 +61,7 @@ export interface Occasion {
 /** @param alarm from `inChannel` */
 export function alarmFields(
   context: FieldContext,
-  alarm: Ruled,
+  alarm: SpooledAlarm,
   channel: Channel,
   occasion: Occasion,
 ): AlarmFields {
@@ -130,15 +95,19 @@ export function alarmFields(
     )
     return isNeeded ? keyed : { priority }
   }
-  if (terms.former === undefined)
-    return { ...keyed, ack, ...(terms.occurrence && { occurrence: terms.occurrence }) }
+  if (alarm.request) return { ...keyed, ack, ...(terms.occurrence && { occurrence: terms.occurrence }) }
   // The node's own occurrence proves nothing about the fault, so the states must not read it.
-  const unnamed = { fault: { ...fault, content, members: [] } }
-  return { ...keyed, ...unnamed, ack, occurrence: occurrenceOf(context, alarm, channel, occasion.id) }
+  const unnamed = { ...fault, content, members: [] }
+  return { ...keyed, fault: unnamed, ack, occurrence: occurrenceOf(context, alarm, channel, occasion.id) }
 }
 
-/** A device names no occurrence, but programs and the rules of 0.4.0 expect one. It stands for the message that opened the alarm. */
-function occurrenceOf(context: FieldContext, alarm: Ruled, channel: Channel, messageId: string): string {
+/** A device names no occurrence, but programs that read its messages expect one. It stands for the message that opened the alarm. */
+function occurrenceOf(
+  context: FieldContext,
+  alarm: SpooledAlarm,
+  channel: Channel,
+  messageId: string,
+): string {
   const { alarmKey = '', fault } = alarm.terms
   const latest = context.liveAlarms.overlay.latestWithKey(originOf(context, alarm, channel), alarmKey)
   const continues = latest && (latest.closed === null || (stateOf(latest) === 'taken' && fault.ringAgainMs))
@@ -168,7 +137,7 @@ export function changesNothing(context: FieldContext, received: SpooledAlarm, ch
 /** The active silences that cover the alarm. */
 function silencesOf(
   { roster, clock }: FieldContext,
-  { programId, terms, priority }: Ruled,
+  { programId, terms, priority }: SpooledAlarm,
   channel: Channel,
 ) {
   const { alarmKey, fault, ack } = terms
@@ -182,7 +151,7 @@ function silencesOf(
   return roster.silences(channel.id).filter((each) => each.until > clock.now() && matches(each, subject))
 }
 
-const hasUncleared = (context: FieldContext, alarm: Ruled, channel: Channel): boolean =>
+const hasUncleared = (context: FieldContext, alarm: SpooledAlarm, channel: Channel): boolean =>
   alarm.terms.alarmKey !== undefined &&
   context.liveAlarms.overlay
     .unclearedWithKey(originOf(context, alarm, channel), alarm.terms.alarmKey)

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { priorities } from '@holdfast/api/contract/names'
 import { redactJson } from '../../../platform/credentials/redact.ts'
+import { formerNameOfMessage } from '../../../upgrade/alarm-keys.ts'
 import type { Alarm } from './alarm.ts'
 
 /** `TOPIC: TEXT`. The topic `pumps/3` is for the channel pumps. */
@@ -11,7 +12,7 @@ export function alarmOfMessage(topic: string, payload: Buffer): Alarm {
     ...report,
     ...{ text: `${topic}: ${text.trim() || '(empty)'}`, topic, to: topic.split('/', 1) },
     fields: { topic, ...(fields ?? { payload: decoded.trim() }) },
-    formerName: { name: report.key ?? topic, isGroup: report.key === undefined },
+    formerName: formerNameOfMessage(topic, report.key),
   }
 }
 

@@ -65,7 +65,7 @@ export function storedState({ liveAlarms }: FaultSource, fault: NodeFault): Faul
   const origin = { channelNo: fault.channel.no, senderNo: fault.program.no }
   const alarm = overlay.latestWithKey(origin, alarmKeyOf(fault))
   if (alarm === undefined) return undefined
-  // The rules of 0.4.0 keep the occurrence only in the message.
+  // An alarm without `fault` has its occurrence only in the message.
   const occurrence = alarm.fault?.members?.[0]?.[1] ?? overlay.withContent(alarm).content?.data?.occurrence
   return { status: statusOf(alarm), occurrence, revision: revisionId(alarm) }
 }
@@ -94,7 +94,7 @@ export class NodeFaults {
     if (last === undefined) return storedState(this.#o, fault)
     return {
       status: last.kind === 'all-clear' ? 'cleared' : 'waiting',
-      occurrence: last.terms?.occurrence,
+      occurrence: last.terms.occurrence,
       revision: alarmId({ from: program.id, id: last.request?.id ?? '' }),
     }
   }

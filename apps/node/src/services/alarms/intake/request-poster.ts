@@ -79,7 +79,7 @@ export class RequestPoster {
     const waitedMs = clock.monotonic() - alarm.receivedAt
     const receivedAt = Math.round(clock.now() - waitedMs)
     const stored = this.#storedSince(alarm, receivedAt - copyLimits.orderMs)
-    const alarmKey = alarm.terms?.alarmKey
+    const alarmKey = alarm.terms.alarmKey
     const isCopy = (each: StoredSince | undefined) => each !== undefined && hasText(each.body, alarm.text)
     const about = stored.filter((each) =>
       each.alarmKey === null ? isCopy(each) : each.alarmKey === alarmKey,
@@ -147,7 +147,7 @@ export class RequestPoster {
   /** A sender that uses a sensor's name as `id` must not lose that sensor's next alarm. */
   #isOtherAlarm(alarm: Requested, { id, seq }: PostedView): boolean {
     const { db, liveAlarms } = this.#o
-    if (alarm.protocol === 'node' || (alarm.terms?.ack === undefined && alarm.kind !== 'all-clear'))
+    if (alarm.protocol === 'node' || (alarm.terms.ack === undefined && alarm.kind !== 'all-clear'))
       return false
     const queued = seq === 0 && liveAlarms.overlay.ofRef({ from: alarm.programId, id })
     const sql = 'SELECT body FROM message WHERE key = ? AND revision IS NULL'

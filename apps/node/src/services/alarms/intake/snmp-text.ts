@@ -1,8 +1,8 @@
 /** Turns a trap into an alarm: its name, then every variable in the sender's order. */
 
+import { formerNameOfTrap } from '../../../upgrade/alarm-keys.ts'
 import type { ReportFields } from '../rules/report.ts'
 import type { Alarm } from './alarm.ts'
-import { formerNameOfTrap } from './former-keys.ts'
 import {
   interfaceOf,
   objects,
@@ -32,7 +32,7 @@ export function alarmOfTrap(trap: Notification): Alarm {
     text: values.length === 0 ? name : `${name}: ${values.join(', ')}`,
     priority: raised ?? usual,
     fields: { trap: known ? name : oid, ...fieldsOf(trap) },
-    formerName: formerNameOfTrap(trap),
+    formerName: formerNameOfTrap(standardOid, interfaceOf(varbinds), varbinds.map(formatValue)),
     ...(agent !== undefined && { device: agent }),
   }
 }

@@ -196,7 +196,7 @@ export class Submitter {
     // Nobody can have acknowledged a report that still waits.
     if (spool.laneFor(alarm) !== undefined) return true
     // An absent member may hold an all-clear in its spool, and must find the later report.
-    if (alarm.terms?.ack && hasOwnState(alarm) && hasAbsentMember?.()) return false
+    if (alarm.terms.ack && hasOwnState(alarm) && hasAbsentMember?.()) return false
     return channels.every((channel) => changesNothing(this.#o, alarm, channel))
   }
 

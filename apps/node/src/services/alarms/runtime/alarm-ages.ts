@@ -6,7 +6,7 @@ const storageKey = 'alarmAges'
 const uptimeKey = 'alarmUptimeMs'
 /** A saved timer whose age is the uptime at which the ages were saved. No alarm has this name. */
 const uptimeTimer = 'uptime'
-/** A node that follows the rules of 0.4.0 resumes the timer of a closed alarm within this time. */
+/** A timer outlasts its alarm by this time, so that a fault that returns can resume it. */
 const keepUnusedMs = 10 * 60_000
 const savedSchema = z.record(z.string(), z.array(z.tuple([z.number(), z.number()])))
 
@@ -42,7 +42,7 @@ export class AlarmAges {
     for (const [id, ages] of Object.entries(saved))
       this.#starts.set(id, new Map(ages.map(([step, ageMs]) => [step, now - ageMs - laterMs])))
     this.#uptimeStart = now - savedAtMs - laterMs
-    // The ages of 0.4.0 lack the uptime.
+    // Later uptime can be added only to ages that were saved with theirs.
     this.#hasChanged = marker === undefined && this.#starts.size > 0
   }
 
@@ -100,12 +100,11 @@ export class AlarmAges {
     }
   }
 
-  /** @param isWhole writes the ages even if no timer has changed, for a previous release that cannot add the uptime */
-  save({ isWhole = false } = {}): void {
+  save(): void {
     const now = this.#clock.monotonic()
     const uptimeMs = Math.floor(now - this.#uptimeStart)
     if (!this.#hasChanged && this.#starts.size === 0) return
-    if (this.#hasChanged || isWhole) {
+    if (this.#hasChanged) {
       const saved = [...this.#starts].map(([id, starts]) => [
         id,
         [...starts].map(([step, start]) => [step, Math.floor(now - start)]),

@@ -396,10 +396,10 @@ export class AlarmBoard {
       if (isRevised || text.includes('"files":')) stale.push(...this.#targetsOf(channelNo, text))
       if (!isRevised && !text.includes('"joins":')) continue
       for (const { alarm } of this.#open.values()) {
-        const isLegacy = alarm.reportedAt === null
+        const listsAllTexts = alarm.reportedAt === null
         if (
           alarm.channelNo === channelNo &&
-          (isLegacy || (isRevised && alarm.grouped + alarm.earlier.length > 0))
+          (listsAllTexts || (isRevised && alarm.grouped + alarm.earlier.length > 0))
         )
           stale.push(alarm.id)
       }

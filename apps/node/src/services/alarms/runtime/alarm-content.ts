@@ -8,7 +8,7 @@ import type { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { alarmLimits } from '../../../state/alarms/alarm-states.ts'
 import { alarmText } from '../../../state/alarms/alarm-view.ts'
 
-/** The newest messages that are read for an alarm that 0.3.0 grouped. */
+/** The newest messages that are read for an alarm without `reportedAt`. */
 const groupedMessages = 200
 const moreText = msg`… The channel has more messages of this alarm.`
 const moreNote = inEnglish(moreText)
@@ -65,7 +65,7 @@ function fitting(texts: readonly string[]): string[] {
   })
 }
 
-/** The rules of 0.3.0 group different faults, so such an alarm lists them, newest first. */
+/** An alarm without `reportedAt` may group different faults, so it lists them, newest first. */
 function allTexts(
   rows: AlarmRows,
   alarm: Alarm,

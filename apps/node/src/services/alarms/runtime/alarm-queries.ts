@@ -84,7 +84,7 @@ export class AlarmQueries implements Part, AlarmsApi {
       ...this.#rows.openIn(no),
       ...(state === 'all' ? this.#rows.newest(no, first, offset + limit) : []),
       ...(state === 'unacknowledged' ? this.#rows.inState('cleared', no) : []),
-      // The rows of 0.4.0 have no state, and include events that no all-clear will end.
+      // Alarms without a stored state include events that no all-clear will end, so only recent ones are listed.
       ...(state === 'taken'
         ? [
             ...this.#rows.newestTaken(no, alarmLimits.openAlarms),

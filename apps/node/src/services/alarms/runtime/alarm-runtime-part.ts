@@ -88,7 +88,7 @@ export function alarmRuntimePart(options: AlarmRuntimeOptions, { isWorker = fals
     },
     stop() {
       board.stop()
-      if (!isWorker) ages.save({ isWhole: true })
+      if (!isWorker) ages.save()
     },
   }
 }

@@ -1,4 +1,4 @@
-/** Derives the events that an alarm's own rows keep, in the format of the stored ones. Alarms from before 0.5.0 have only these. */
+/** Derives the events that an alarm's own rows keep, in the format of the stored ones. An alarm may have no others. */
 import type { TimelineEventName } from '@holdfast/api/contract/alarm-timeline'
 import type { Acknowledgement, Alarm } from '../../../state/alarms/alarm.ts'
 import { stateOf } from '../../../state/alarms/alarm-states.ts'

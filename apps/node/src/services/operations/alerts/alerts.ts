@@ -8,7 +8,6 @@ import type { Standing } from '../../../data/standing.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import type { Wording } from '../../../platform/texts.ts'
 import { within } from '../../../platform/within.ts'
-import { legacyAlertKey } from '../../../state/alert-key.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
 import { withSummary } from './alert-relations.ts'
@@ -132,7 +131,7 @@ export class AlertsService implements Part {
 
   #mutedUntil(alert: OpenAlert): number | null {
     const mutes = this.#o.directory.settings.get('alerts.mutes')
-    const ends = withSummary(alert).map((each) => mutes[alertKey(each)] ?? mutes[legacyAlertKey(each)] ?? 0)
+    const ends = withSummary(alert).map((each) => mutes[alertKey(each)] ?? 0)
     const until = Math.max(...ends)
     return until > this.#o.clock.now() ? until : null
   }

@@ -1,9 +1,10 @@
-import { type AlertRule, alertKey, isFacilityAlert } from '@holdfast/api/contract/alerts'
+import { type AlertRule, isFacilityAlert } from '@holdfast/api/contract/alerts'
 import { textFields } from '@holdfast/api/contract/node-text'
 import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
+import { formerKeyOfAlert } from '../../../upgrade/alarm-keys.ts'
 import { isActive, type NodeFault, type NodeFaults } from '../../alarms/intake/node-faults.ts'
 import type { OpenAlert } from './collector.ts'
-import { digest, type Notification } from './notification.ts'
+import type { Notification } from './notification.ts'
 
 const idPrefix = 'alert-'
 
@@ -53,10 +54,10 @@ export class ChannelPosts {
     return this.#faultsOf(poster, alert).filter((fault) => isActive(this.#o.faults.stateOf(fault)))
   }
 
-  /** The first has the key of a new alarm. 0.4.0 uses a hash, and clears only that. */
+  /** The first has the key of a new alarm. An active alarm may have the hashed key of the second. */
   #faultsOf(poster: Poster, alert: OpenAlert): [NodeFault, ...NodeFault[]] {
-    const former = { ...poster, idPrefix, key: idPrefix + digest(alertKey(alert)) }
     const key = isFacilityAlert(alert.code) ? alert.code : `${alert.code}\n${alert.node}`
-    return [{ ...former, key }, former]
+    const fault = { ...poster, idPrefix, key }
+    return [fault, { ...fault, key: formerKeyOfAlert(alert) }]
   }
 }

@@ -1,4 +1,3 @@
-import { hash } from 'node:crypto'
 import { setImmediate } from 'node:timers/promises'
 import { type AlertRule, alertKey } from '@holdfast/api/contract/alerts'
 import { inEnglish, msg, personValue } from '@holdfast/api/contract/node-text'
@@ -8,6 +7,7 @@ import { Alerts } from '../../../platform/alerts.ts'
 import { verbatim, wording } from '../../../platform/texts.ts'
 import { type Notified, withChanges } from '../../../state/alert-settings.ts'
 import { erasedPersonName } from '../../../state/erased.ts'
+import { formerKeyOfAlert } from '../../../upgrade/alarm-keys.ts'
 import { testFaults } from '../../alarms/intake/node-faults-fixture.ts'
 import { withoutErasedNames } from './alert-texts.ts'
 import { ChannelPosts } from './channel-posts.ts'
@@ -279,7 +279,7 @@ test('an alarm under the key of 0.4.0 gets its all-clear after the update', asyn
   const { world, start } = facility(ringing)
   const { run } = start()
   const { program, channel, faults } = world.log
-  const key = `alert-${hash('sha256', JSON.stringify(alertKey(disk))).slice(0, 32)}`
+  const key = formerKeyOfAlert(disk)
   const fault = { program, channel, key, idPrefix: 'alert-' }
   await faults.raise(fault, 'Disk', { withinMs: 60_000, from: 'any' }, `${disk.since} ${disk.level}`)
   await run(40, [disk])

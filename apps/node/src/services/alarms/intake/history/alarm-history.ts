@@ -83,7 +83,7 @@ export class AlarmHistory implements History {
     // A single node stores its alarms in order, and finds a copy only after an attempt with an unknown outcome.
     const mayBeCopy = !alarm.request && (directory.nodes.size > 1 || alarm.isRetry)
     const effect =
-      mayBeCopy && alarm.kind === 'all-clear' && alarm.terms?.alarmKey !== undefined
+      mayBeCopy && alarm.kind === 'all-clear' && alarm.terms.alarmKey !== undefined
         ? effectOfAllClear(
             comparison,
             this.#read('withKey', { ...range, key: alarm.key }),

@@ -12,9 +12,11 @@ import { parseJson } from '../../../../platform/parse-json.ts'
 
 /** The file is rewritten when it has doubled, and has grown by at least this many characters. */
 const minGrowth = 4 * 1024 * 1024
-/** Only 0.4.0 wrote these tables. */
-const retiredTables = new Set(['timer', 'posted'])
 const lineSchema = z.array(z.tuple([z.string(), z.string(), z.unknown()]))
+
+type Changes = z.infer<typeof lineSchema>
+/** Converts the stored changes. It returns the same list if they have today's format. */
+export type Upgrade = (changes: Changes) => Changes
 
 export interface Table<T> {
   /** The least recently written first. */
@@ -56,25 +58,28 @@ export class Journal {
   }
 
   /** @returns the number of damaged records. A partial last line is none, because its write was never confirmed. */
-  async load(): Promise<number> {
+  async load(upgrade: Upgrade = (changes) => changes): Promise<number> {
     const text = await readFile(this.#file, 'utf8').catch((error: NodeJS.ErrnoException) => {
       if (error.code === 'ENOENT') return ''
       throw error
     })
     this.#growth = text.length
     this.#hasDeleted = text !== ''
-    let damaged = 0
-    for (const line of text.split('\n').slice(0, -1)) {
-      const changes = lineSchema.safeParse(parseJson(line)).data
-      if (changes === undefined) damaged += 1
-      for (const [name, key, value] of changes ?? []) {
-        if (retiredTables.has(name)) continue
-        const table = this.#tables.get(name)
-        const parsed = value === null ? null : table?.schema.safeParse(value).data
-        if (table === undefined || parsed === undefined) damaged += 1
-        else put(table.rows, key, parsed)
-      }
+    const lines = text
+      .split('\n')
+      .slice(0, -1)
+      .map((line) => lineSchema.safeParse(parseJson(line)).data)
+    let damaged = lines.filter((line) => line === undefined).length
+    const stored = lines.flatMap((line) => line ?? [])
+    const changes = upgrade(stored)
+    for (const [name, key, value] of changes) {
+      const table = this.#tables.get(name)
+      const parsed = value === null ? null : table?.schema.safeParse(value).data
+      if (table === undefined || parsed === undefined) damaged += 1
+      else put(table.rows, key, parsed)
     }
+    // The first write replaces the whole file.
+    if (changes !== stored) this.#schedule()
     return damaged
   }
 

@@ -6,7 +6,7 @@ import type { NodeText } from '@holdfast/api/contract/node-text'
 import type { Clock } from '../../../../platform/clock.ts'
 import { atomicWriteFile, ensureDir } from '../../../../platform/files.ts'
 import { type Enclosure, laneOf, type SpooledAlarm, spooledAlarmSchema } from '../alarm.ts'
-import { Journal, type Table } from './journal.ts'
+import { Journal, type Table, type Upgrade } from './journal.ts'
 
 const megabyte = 1024 * 1024
 export const spoolLimits = {
@@ -71,8 +71,8 @@ export class Spool {
   }
 
   /** @returns the number of damaged records */
-  async load(): Promise<number> {
-    const damaged = await this.journal.load()
+  async load(upgrade: Upgrade): Promise<number> {
+    const damaged = await this.journal.load(upgrade)
     for (const alarm of this.alarms()) {
       const receivedAt = this.#receivedAt(alarm)
       this.#enqueue({ alarm, receivedAt, isRetry: true, isRestored: true, written: Promise.resolve() })

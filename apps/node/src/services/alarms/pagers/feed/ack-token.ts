@@ -4,7 +4,7 @@ import type { AlarmRef } from '@holdfast/api/contract/alarm-state'
 import { hmacSha256 } from '../../../../trust/hmac.ts'
 import type { Pager, PagerAnswer, PagerRegistry } from '../pager-registry.ts'
 
-/** A token of version 0.3.0 has only the first 3 fields. Further alarms follow in the same list. */
+/** Without `shown`, a token covers the text of the message `id`. Further alarms follow in the same list. */
 type Fields = [
   channel: string,
   from: string,

@@ -76,7 +76,7 @@ test('unstored alarms share the tray, but neither a group nor the sequence IDs o
   expect(shown()).toEqual([])
 })
 
-test('a token of version 0.3.0 covers the text of its own message', () => {
+test('a token without `shown` covers the text of its own message', () => {
   const token = ackToken(pager, Buffer.from('["c","p","m"]').toString('base64url'))
   expect(verifyAckToken(token, { find: () => pager })?.answers).toEqual([
     { channel: 'c', from: 'p', id: 'm', shown: 'm' },

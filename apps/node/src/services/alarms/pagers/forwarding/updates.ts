@@ -7,9 +7,8 @@ import type { Page } from '../feed/pages.ts'
 export const pagesKind = 'pages'
 
 export type AlarmUpdate =
-  /** Without `ask`, it rings only if the edge node lacks this text. An edge node before 0.5.0 needs `notifies`. */
-  | { id: string; item: Item; notifies: true; ask: Ask | null }
-  | { id: string; item: null; notice: Item | null }
+  /** Without `ask`, it rings only if the edge node lacks this text. */
+  { id: string; item: Item; ask: Ask | null } | { id: string; item: null; notice: Item | null }
 
 /** The changes for 1 user. */
 export interface Update {

@@ -145,7 +145,7 @@ export class UserFeed {
       return { id, item, notice: notice && forwardedItem(notice) }
     }
     this.#open.add(id)
-    return { id, item: forwardedItem(item), notifies: true, ask }
+    return { id, item: forwardedItem(item), ask }
   }
 
   #resumeFrom(): number {

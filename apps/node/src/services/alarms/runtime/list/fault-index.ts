@@ -79,7 +79,7 @@ export class FaultIndex {
     }
     const { version } = liveAlarms
     if (channel.sorted?.version !== version || channel.sorted.changesAt <= clock.now()) {
-      // A row of 0.4.0 does not change when a newer alarm replaces it.
+      // An alarm without a stored state may have been replaced by a newer one.
       const taken = [...channel.taken.alarms.values()].filter(
         (alarm) => alarm.state !== null || this.#isTaken(alarm),
       )
@@ -134,7 +134,7 @@ export class FaultIndex {
     const stored = [
       ...this.#rows.newestTaken(no, alarmLimits.openAlarms),
       ...(isTarget ? this.#rows.escalationsOfTaken(no) : []),
-      // The rows of 0.4.0 have no state. A missing heartbeat counts however old it is, because the node knows that it lasts.
+      // These find the alarms without a stored state. A missing heartbeat counts however old it is, because the node knows that it lasts.
       ...this.#rows.takenBetween(no, clock.now() - limits.ackDeadlineMs, Infinity),
       ...directory
         .programs()

@@ -15,7 +15,7 @@ export const awaitsClearing = (source: AlarmSource, alarm: Alarm): boolean =>
   needsClearing(alarm) &&
   (alarm.alarmKey === null || source.latestWithKey(alarm, alarm.alarmKey)?.id === alarm.id)
 
-/** Whether an alarm is listed as Taken. In a row of 0.4.0, only the channel's policy tells whether an event must be cleared. */
+/** Whether an alarm is listed as Taken. Without a stored state, only the channel's policy tells whether an event must be cleared. */
 export const isTakenFault = (options: ReopenOptions, source: AlarmSource, alarm: Alarm): boolean =>
   alarm.state === null && alarm.alarmKey === null
     ? reopenTime(options, source, alarm) !== undefined

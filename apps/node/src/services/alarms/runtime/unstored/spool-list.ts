@@ -45,9 +45,8 @@ export const spoolListSchema = z.object({
       z.object({
         ...{ id: name, channel: name, from: name, at: z.number(), text: longText },
         nodeText: optionalNodeText,
-        /** Absent in the list of a node before 0.5.0. */
-        terms: termsSchema.optional(),
-        /** The decision of the sending node, which counts only without `terms`. */
+        terms: termsSchema,
+        /** The sending node has found that the report rings. Only such reports are forwarded to a site's pagers. */
         rings: z.boolean(),
         copy: z.object({ id: name.optional(), prefix: name, suffix: name, since: z.number() }),
       }),

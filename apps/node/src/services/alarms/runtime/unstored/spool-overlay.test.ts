@@ -33,13 +33,10 @@ test('another text rings under a new ID, and keeps the unacknowledged one', () =
   ])
 })
 
-test('an urgent message rings, and so does a report that a node before 0.5.0 marks', () => {
+test('an urgent message rings', () => {
   const urgent = { text: 'Gas', terms: { priority: 'urgent' } }
   const plain = { text: 'Toner low', terms: { priority: 'normal' } }
-  expect(states(urgent, plain, { text: 'Fire', rings: true }, { text: 'Fan' })).toEqual([
-    'm0 ringing',
-    'm2 ringing',
-  ])
+  expect(states(urgent, plain)).toEqual(['m0 ringing'])
 })
 
 test('the readers of a channel are rung, or at a site without it those whom the core names', () => {

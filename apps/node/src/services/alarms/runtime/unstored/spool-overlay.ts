@@ -14,7 +14,7 @@ import { isWaiting } from '../../../../state/alarms/alarm-states.ts'
 import { mayRead } from '../../../../state/conversation.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import type { BoardAlarm } from '../board-alarm.ts'
-import type { ListedReport, ListedTerms, SpoolList } from './spool-list.ts'
+import type { ListedReport, SpoolList } from './spool-list.ts'
 
 /** Above the positions of a site's queue. */
 const spooledPositions = 2 * queuedPositions
@@ -72,11 +72,8 @@ const detached = (alarm: Alarm, report: ListedReport): Alarm => ({
   ...{ revision: null, revisionSeq: null, textSeq: null, timer: null },
 })
 
-const termsOf = ({ terms, rings }: ListedReport): ListedTerms =>
-  terms ?? { priority: rings ? 'urgent' : 'normal' }
-
 function messageOf(report: ListedReport, n: number, directory: Directory): AlarmMessage {
-  const { priority, ack, ...fields } = termsOf(report)
+  const { priority, ack, ...fields } = report.terms
   const position = spooledPositions + n
   return {
     ...fields,

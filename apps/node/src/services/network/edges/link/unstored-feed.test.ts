@@ -6,7 +6,12 @@ import { UnstoredFeed } from './unstored-feed.ts'
 // Person 2 of the fixture is in channel 1.
 const [edgeId, channel] = [idOf('e', 1), idOf('c', 1)]
 const copy = { prefix: '', suffix: '', since: 0 }
-const list = { alarms: [{ id: 'a', channel, from: 'p', at: 1, rings: true, text: 'Gas', copy }], omitted: [] }
+const list = {
+  alarms: [
+    { id: 'a', channel, from: 'p', at: 1, rings: true, text: 'Gas', terms: { priority: 'urgent' }, copy },
+  ],
+  omitted: [],
+}
 
 function setUp(channels: string[]) {
   const core = new TestMachine().setUp().populate()

@@ -60,7 +60,7 @@ export class UnstoredFeed {
         if (replicated.has(alarm.channel)) return alarm
         if (!alarm.rings || !forwarded.some(({ id }) => id === alarm.channel)) return []
         // The site lacks the channel's alarms and silences, so the core has decided. A key may quote the text.
-        const terms = alarm.terms && { priority: alarm.terms.priority, ack: alarm.terms.ack }
+        const terms = { priority: alarm.terms.priority, ack: alarm.terms.ack }
         return { ...alarm, terms, text: pagerText ? alarm.text : '' }
       }),
       omitted: list.omitted.filter(([channel]) => replicated.has(channel)),
