@@ -19,21 +19,21 @@ test('a joining message updates the text, only tightens the terms, and needs its
   perform(anna, { t: 'delete', seq: third.seq })
   expect(text(first)).toBe('118 C')
   answer(ben, first, { shown: undefined })
-  expect(stateIn040(alarm(first))).toBe('taken')
+  expect(alarm(first).state).toBe('taken')
 })
 
 test('an all-clear covers subkeys, but neither other keys nor later reports', () => {
   const { send, alarm, clear } = facility()
   const sent = ['k', 'k\na', 'k2', 'k\nlater'].map((alarmKey) => send('Fault', { alarmKey }))
   clear({ writtenAt: sent[2].at })
-  expect(sent.map((each) => stateIn040(alarm(each)))).toEqual(['missed', 'missed', 'open', 'open'])
+  expect(sent.map((each) => alarm(each).state)).toEqual(['cleared', 'cleared', 'ringing', 'ringing'])
 })
 
 test('an all-clear that waited in the log leaves the reports open that its node did not know', () => {
   const { send, alarm, clear } = facility()
   const sent = ['k\nknown', 'k\nlater'].map((alarmKey) => send('Fault', { alarmKey }))
   clear({ intake: { clearsUntil: sent[0].at } })
-  expect(sent.map((each) => stateIn040(alarm(each)))).toEqual(['missed', 'open'])
+  expect(sent.map((each) => alarm(each).state)).toEqual(['cleared', 'ringing'])
 })
 
 test('an edit reopens a taken alarm, and its previous escalation cannot take it', () => {

@@ -89,7 +89,7 @@ test('after the first, an acknowledgement changes one record; an erased recipien
   expect(effects.filter(({ e }) => e !== 'audit')).toMatchObject([{ kind: 'acknowledgement' }])
   const second = perform(machine, olga, { ack: all })
   machine.control('person.suspend', { id: idOf('p', ben) })
-  expect(machine.control('person.erase', { id: idOf('p', ben) })).toEqual({ value: null })
+  expect(machine.control('person.eraseAndKeepName', { id: idOf('p', ben) })).toEqual({ value: null })
   for (const by of [anna, cara]) perform(machine, by, { t: 'acknowledge', seq: second.seq })
   expect(alarmAt(machine, second.seq)?.closed?.reason).toBe('acknowledged')
 })
