@@ -20,7 +20,7 @@ interface RecordTable<Column> extends Columns<Column> {
   keepsRows?: true
 }
 
-/** Tables that are sent row by row, in this order. A record is an array, so the order of released `columns` must never change. */
+/** Tables that are sent row by row, in this order. A record is an array, so a new column goes last in `columns`. */
 const records = {
   setting: { scope: 'custom', columns: ['key', 'value', 'version', 'updatedAt'] },
   node: {

@@ -253,6 +253,8 @@ export class Replica implements RowReader {
       changed.note(record[1], record[2], people)
       return
     }
+    // A newer core may have more tables and columns. They come again in the full copy after this node's update.
+    if (!Object.hasOwn(replicated, record[0] === 'gone' ? record[1] : record[0])) return
     if (record[0] === 'gone') {
       const [, kind, id] = record
       this.#run(`DELETE FROM "${kind}" WHERE ${hasKeySql(kind)}`, ...keyOf(kind, id))
@@ -278,7 +280,7 @@ export class Replica implements RowReader {
           id,
         ),
       )
-    this.#run(upsert(kind, names), ...values)
+    this.#run(upsert(kind, names), ...values.slice(0, names.length))
     if (record[0] === 'channel') this.#storeChannel(id, record, changed)
     if (record[0] === 'group') {
       this.#run(clearGroupSql, id)

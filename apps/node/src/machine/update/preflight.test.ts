@@ -32,9 +32,9 @@ test('a member that is too old for the bundle stops the update, and a node acros
   const tooOld = (start: string, oldest: string) =>
     expect.stringMatching(`^${start} .* to ${oldest} or later first`)
 
-  expect(gaps('0.6.0')).toEqual([])
-  expect(gaps('0.7.0')).toEqual([tooOld('warn: The node pier', '0.5.0')])
-  expect(gaps('0.8.0')).toEqual([
+  expect(gaps('0.5.1')).toEqual([])
+  expect(gaps('0.6.0')).toEqual([tooOld('warn: The node pier', '0.5.0')])
+  expect(gaps('0.7.0')).toEqual([
     tooOld('stop: The node n_2', '0.6.0'),
     tooOld('warn: The node pier', '0.6.0'),
   ])
@@ -43,5 +43,5 @@ test('a member that is too old for the bundle stops the update, and a node acros
   machine.db.exec("DELETE FROM edge; UPDATE node SET version = '' WHERE id <> 'n_1'")
   expect(gaps('0.9.0')).toEqual([])
   machine.db.exec(`INSERT INTO setting (key, value, version, updatedAt) VALUES ('followed', '"0.5.0"', 1, 0)`)
-  expect(gaps('0.8.0')).toEqual([tooOld('warn: The core', '0.6.0')])
+  expect(gaps('0.7.0')).toEqual([tooOld('warn: The core', '0.6.0')])
 })

@@ -261,15 +261,14 @@ test('regression: nor after a password from the only owner, which closes nothing
   expect(account.isOpen).toBe(false)
 })
 
-test('regression: a device that was enrolled under the first release shows nothing, and a later one does', () => {
+test('regression: a device that was enrolled while `heldSince` was unknown shows nothing, and a later one does', () => {
   for (const hand of ['ben', 'anna'] as const) {
     using account = new Account({ isNew: true })
     const { machine } = account
-    machine.db.exec('UPDATE person SET heldSince = NULL')
-    machine.withOlderNode()
     for (const step of ['signIn', 'enrol'] as const) account.take('ben', step)
     for (const step of ['signIn', 'choose'] as const) account.take('anna', step)
-    machine.db.exec("UPDATE node SET version = '0.2.0'")
+    // The rows of a stored state in which her choice of a password has left his device approved.
+    machine.db.exec("UPDATE person SET heldSince = NULL; UPDATE device SET status = 'approved'")
     machine.restart()
     if (hand === 'anna') account.take('anna', 'enrol')
     account.take('ben', 'reset')

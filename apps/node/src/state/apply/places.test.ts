@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { idOf, owner, ownerId, rowsOf, TestMachine } from '../machine-fixture.ts'
+import { idOf, owner, TestMachine } from '../machine-fixture.ts'
 import { lifeOf } from '../session-life.ts'
 
 const anna = idOf('p', 2)
@@ -135,24 +135,4 @@ test('regression: a shorter policy holds for sessions that are open, a longer on
   >[0]
   const days = (sessionDays: number) => lifeOf(open, { sessionDays, sessionIdleDays: 7 }).expiresAt / day
   expect([days(1), days(90)]).toEqual([1, 30])
-})
-
-test('while a node is older, commands do what they did in its version', () => {
-  const [present, older] = [new TestMachine().setUp().populate(), new TestMachine().setUp().populate()]
-  using _ = present
-  using __ = older.withOlderNode()
-  older.db.exec('DELETE FROM notice')
-  for (const machine of [present, older]) {
-    machine.control('session.create', { ...session({ browser: 'b1' }), id: idOf('s', 90) }, annaActor)
-    machine.control('person.setPassword', {
-      id: ownerId,
-      passwordHash: 'y',
-      mustChange: false,
-      keepSession: null,
-    })
-  }
-  expect(rowsOf(present.db).browser).toHaveLength(1)
-  const rows = rowsOf(older.db)
-  expect([rows.browser, rows.notice]).toEqual([[], []])
-  expect(older.machine.directory.sessions.get(idOf('s', 90))?.browser).toBeNull()
 })

@@ -37,14 +37,11 @@ test('what was stored after all, or is of nobody any more, is not set aside', ()
   expect(waiting(machine)).toEqual([])
 })
 
-test.each([
-  ['0.3.0', null],
-  ['0.4.0', '{"t":"send","allClear":true}'],
-])('with a core node of version %s, the stored operation is %s', (version, stored) => {
+test('an undelivered message stores its operation', () => {
   using machine = new TestMachine().setUp().populate()
-  const { nodes } = machine.machine.directory
-  for (const [id, node] of nodes) nodes.set(id, { ...node, version })
   const message = { ...left('a'), operation: { t: 'send', allClear: true } }
   expect(setAside(machine, message)).toEqual({ value: 1 })
-  expect(machine.db.prepare('SELECT operation FROM set_aside').pluck().get()).toBe(stored)
+  expect(machine.db.prepare('SELECT operation FROM set_aside').pluck().get()).toBe(
+    '{"t":"send","allClear":true}',
+  )
 })

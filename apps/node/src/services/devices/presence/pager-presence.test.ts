@@ -43,15 +43,14 @@ test('an edge node sees the owner of a pager as offline, but reachable', () => {
 })
 
 test.each([
-  ['chat', '0.4.0', null],
-  ['pager', '0.3.0', null],
-  ['pager', '0.4.0', 'pager'],
-])('a %s at an edge node of version %s has the reach %s outside its scope', (kind, version, reach) => {
+  ['chat', null],
+  ['pager', 'pager'],
+])('a %s at an edge node has the reach %s outside its scope', (kind, reach) => {
   using machine = new TestMachine().setUp().populate()
   const { edges, channels } = machine.machine.directory
   const [core, scope] = [presenceOn(machine), new Set<string>()]
   const channel = [...channels.values()].find((each) => each.kind !== 'direct')!
-  edges.set('e_1', { id: 'e_1', version, channels: scope, groups: null } as unknown as EdgeRecord)
+  edges.set('e_1', { id: 'e_1', channels: scope, groups: null } as unknown as EdgeRecord)
   const device = {
     id: null,
     client: '',

@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest'
+import type { WireRecord } from '../../../../edge/link/protocol.ts'
 import { systemActor } from '../../../../state/commands.ts'
 import { idOf, TestMachine } from '../../../../state/machine-fixture.ts'
 import { placeSchema } from '../link/link-handshake.ts'
@@ -41,6 +42,18 @@ test('an edge node receives 1 full copy after its update', () => {
     expect(connect(version)).toContainEqual(['set_aside', values])
     expect(connect(version)).toEqual([])
   }
+})
+
+test('an edge node skips the tables and columns of a newer core', () => {
+  using core = facility()
+  using edge = new TestEdge(core)
+  const records = [
+    ['poll', ['id']],
+    ['gone', 'poll', 'id'],
+    ['set_aside', [...values, 'extra']],
+  ] as WireRecord[]
+  edge.state.store([{ t: 'state', at: 1, records }])
+  expect(stored(edge)).toEqual([values])
 })
 
 test('regression: a full copy keeps the device with which a signed-out user signs in during an outage', () => {
