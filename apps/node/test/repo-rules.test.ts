@@ -416,15 +416,18 @@ it('lets browsers cache only the files that are the same for everyone', () => {
   expect(found.map(({ path }) => basename(path))).toEqual(['sdk-files.ts', 'static-ui.ts'])
 })
 
-it('keeps version literals in the feature table', () => {
+it('keeps version literals in the feature table and in upgrade/', () => {
   // 0.0.0 is a placeholder; tus and OpenAPI have versions of their own.
   const literal = /(?<!\b(tus|openapi).*)['"](?!0\.0\.0)\d+\.\d+\.\d+(-[\w.]+)?['"]/i
   const product = files.filter(
     ({ path }) => /^(apps\/node|packages\/\w+)\/src\//.test(path) && !isForTests(path),
   )
-  expect(product.filter(({ text }) => literal.test(text)).map(({ path }) => path)).toEqual([
-    'packages/api/src/contract/features.ts',
-  ])
+  expect(
+    product
+      .filter(({ text }) => literal.test(text))
+      .map(({ path }) => path)
+      .filter((path) => !path.includes('/src/upgrade/')),
+  ).toEqual(['packages/api/src/contract/features.ts'])
 })
 
 describe('the reader of imports', () => {
