@@ -51,6 +51,7 @@ export class ReadBarrier {
       while (!isOver) {
         isCurrent = await this.#request()
         if (isCurrent) return
+        // The fake timers of the tests replace only the global timer, not `node:timers/promises`.
         await new Promise((resolve) => setTimeout(resolve, barrierLimits.spacingMs))
       }
     }

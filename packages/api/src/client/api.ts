@@ -1,4 +1,5 @@
 /** The typed client of a node's procedures (tRPC over HTTP), for tools and for everything that is not messaging. */
+
 import { createTRPCUntypedClient, httpLink, type TRPCClient, TRPCClientError } from '@trpc/client'
 import type { ProveInput } from '../contract/auth.ts'
 import { HoldfastError } from '../contract/errors.ts'
@@ -10,6 +11,7 @@ import { isErrorCode, UnreachableError } from './errors.ts'
 import { createFailover, type Fetch } from './failover.ts'
 import { NodeList } from './node-list.ts'
 import { withinBudget } from './patience.ts'
+import { sleep } from './sleep.ts'
 import { trpcPath } from './urls.ts'
 
 export type { Fetch } from './failover.ts'
@@ -120,7 +122,7 @@ export async function whileNoMajority<T>(
       const nothingDone =
         error instanceof HoldfastError && error.code === 'no-quorum' && error.retryAfterMs !== null
       if (!nothingDone || performance.now() > giveUpAt) throw error
-      await new Promise((resolve) => setTimeout(resolve, quorumAgainMs))
+      await sleep(quorumAgainMs)
     }
   }
 }

@@ -12,6 +12,10 @@ export const defaultBackoff = { baseMs: 250, maxMs: 30_000 } as const satisfies 
 /** Doublings after which the delay cannot grow: keeps 2^n a small number. */
 const maxDoublings = 20
 
+/** The delay after so many failures, without jitter. */
+export const backoffCeilingMs = ({ baseMs, maxMs }: BackoffOptions, failures: number): number =>
+  Math.min(maxMs, baseMs * 2 ** Math.min(failures, maxDoublings))
+
 export class Backoff {
   readonly #options: BackoffOptions
   #failures = 0
@@ -27,8 +31,8 @@ export class Backoff {
 
   /** The next delay in milliseconds: random in [0, min(max, base × 2^failures)). */
   next(): number {
-    const { baseMs, maxMs, random = Math.random } = this.#options
-    const ceiling = Math.min(maxMs, baseMs * 2 ** Math.min(this.#failures, maxDoublings))
+    const { random = Math.random } = this.#options
+    const ceiling = backoffCeilingMs(this.#options, this.#failures)
     this.#failures += 1
     return Math.floor(random() * ceiling)
   }

@@ -77,6 +77,7 @@ export class EntryFeed {
     const cursor = this.#cursors.get(channel)
     if (!cursor) return
     this.#left.set(channel, { position: cursor.position, resume })
+    // Browsers load this file, and lru-cache would add 21 KB for this line.
     if (this.#left.size > clientBounds.leftChannels) this.#left.delete(this.#left.keys().next().value!)
     cursor.clear()
     this.#cursors.delete(channel)

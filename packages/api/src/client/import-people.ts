@@ -3,6 +3,7 @@ import { limits } from '../contract/limits.ts'
 import type { Api } from './api.ts'
 import { passes } from './errors.ts'
 import type { PersonRow } from './people-file.ts'
+import { sleep } from './sleep.ts'
 
 /** For one part, with the wait between: a node that restarts or a line that was cut is back by then. */
 const triesPerPart = 60
@@ -50,7 +51,7 @@ async function persistently<T>(isTransient: (error: unknown) => boolean, send: (
     } catch (error) {
       if (!isTransient(error) || tries === triesPerPart) throw error
       const waitMs = error instanceof HoldfastError ? (error.retryAfterMs ?? againMs) : againMs
-      await new Promise((resolve) => setTimeout(resolve, waitMs))
+      await sleep(waitMs)
     }
   }
 }

@@ -1,4 +1,4 @@
-import { Backoff, type BackoffOptions, defaultBackoff } from './backoff.ts'
+import { Backoff, type BackoffOptions, backoffCeilingMs, defaultBackoff } from './backoff.ts'
 import { clientBounds } from './bounds.ts'
 import { UnreachableError } from './errors.ts'
 import { nodeOrigin, parseUrl } from './urls.ts'
@@ -111,10 +111,7 @@ export class NodeList {
     const node = this.#find(url)
     if (!node || node.readOnlyUntil > performance.now()) return
     // Not below half of the ceiling: nodes that all refuse are not hopped between in a circle.
-    const ceiling = Math.min(
-      readOnlyBackoff.maxMs,
-      readOnlyBackoff.baseMs * 2 ** Math.min(node.refusals.failures, 10),
-    )
+    const ceiling = backoffCeilingMs(readOnlyBackoff, node.refusals.failures)
     node.readOnlyUntil = performance.now() + ceiling / 2 + node.refusals.next() / 2
   }
 

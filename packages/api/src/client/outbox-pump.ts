@@ -1,4 +1,5 @@
 import type { ClientFrame } from '../contract/frames.ts'
+import { backoffCeilingMs } from './backoff.ts'
 import { clientBounds } from './bounds.ts'
 import type { Outbox } from './outbox.ts'
 
@@ -34,7 +35,10 @@ export class OutboxPump {
 
   /** The node was too busy for a message, so many times: nothing is written for a while. */
   refused(times: number, hasFiles = false): void {
-    this.#pause(Math.min(clientBounds.busyMaxMs, clientBounds.busyMs * 2 ** Math.min(times, 10)), hasFiles)
+    this.#pause(
+      backoffCeilingMs({ baseMs: clientBounds.busyMs, maxMs: clientBounds.busyMaxMs }, times),
+      hasFiles,
+    )
   }
 
   /** An alarm or urgent message does not wait for the backoff of another message's files. */

@@ -1,4 +1,5 @@
 import { clientBounds } from './bounds.ts'
+import { sleep } from './sleep.ts'
 
 const tooManyRequests = 429
 
@@ -18,6 +19,6 @@ export async function withinBudget(
     if (waitedMs > clientBounds.budgetWaitMs || signal?.aborted) return answer
     // The connection is free for the next request once this answer has been read.
     await answer.text()
-    await new Promise((resolve) => setTimeout(resolve, waitMs))
+    await sleep(waitMs)
   }
 }

@@ -1,6 +1,7 @@
 import { HoldfastError } from '../contract/errors.ts'
 import { uploadChunkBytes } from '../contract/uploads.ts'
 import { passes } from './errors.ts'
+import { sleep } from './sleep.ts'
 
 /** Of one part, with the wait between them: a node that restarts, or a link that broke, is back by then. */
 const partTries = 30
@@ -32,7 +33,7 @@ export async function uploadInParts(
         // Only its answer was lost. If it is something else that the node lacks, it refuses the next part too.
         if (tries > 1 && error instanceof HoldfastError && error.code === 'conflict') break
         if (!passes(error) || tries === partTries) throw error
-        await new Promise((resolve) => setTimeout(resolve, againMs))
+        await sleep(againMs)
       }
     onSent?.(Math.min(file.size, offset + uploadChunkBytes))
   }

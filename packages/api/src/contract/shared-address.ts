@@ -6,6 +6,7 @@ import type { HasTexts } from './text-fields.ts'
 export const sharedAddressSchema = z.object({ address: z.ipv4(), prefix: z.int().min(8).max(30) })
 export type SharedAddress = z.infer<typeof sharedAddressSchema>
 
+// Browsers load this file, and ipaddr.js would add 19 KB for these few lines.
 const toNumber = (address: string): number =>
   address.split('.').reduce((sum, octet) => sum * 256 + Number(octet), 0)
 

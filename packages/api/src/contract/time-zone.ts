@@ -45,6 +45,7 @@ function formatOf(timeZone: string): Intl.DateTimeFormat | null {
   if (cached !== undefined) return cached
   try {
     const format = new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' })
+    // Browsers load this file, and lru-cache would add 21 KB for this line.
     if (formats.size >= cachedFormats) formats.clear()
     formats.set(timeZone, format)
     return format

@@ -2,7 +2,9 @@
  * Files of messages, by tus 1.0.0 and by ranges, in parts that each fit into one request: a connection that breaks costs one of them. What a
  * node does not know, because another one had begun it, begins again there.
  */
+import { backoffCeilingMs } from '../client/backoff.ts'
 import { isErrorCode, passes } from '../client/errors.ts'
+import { sleep } from '../client/sleep.ts'
 import { FileChangedError, ProxyLimitError, smallerPart } from '../client/upload-errors.ts'
 import { clientLimits } from '../contract/client-limits.ts'
 import { HoldfastError } from '../contract/errors.ts'
@@ -120,7 +122,7 @@ async function again<T>(
       // As `fetch` says that there was no answer.
       const isWorthIt = error instanceof TypeError || passes(error) || isTried(error)
       if (signal?.aborted || failures === tries || !isWorthIt) throw error
-      await new Promise((resolve) => setTimeout(resolve, Math.min(longestWaitMs, 100 * 2 ** failures)))
+      await sleep(backoffCeilingMs({ baseMs: 100, maxMs: longestWaitMs }, failures))
     }
 }
 

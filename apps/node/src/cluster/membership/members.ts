@@ -30,6 +30,7 @@ const writableAgainMs = 100
 /** A removed node has this long to learn of its removal before it is disconnected. */
 const farewellMs = 1500
 
+/** Uses the global timer, because the fake timers of the tests do not replace `node:timers/promises`. */
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))
 
 type Candidate = ClusterAdmit & { publicKey: string; webKey: string }

@@ -88,6 +88,7 @@ export function messageTree(message: MessageText): readonly TextNode[] {
   const tree = trees.get(body) ?? treeOf(body)
   trees.delete(body)
   trees.set(body, tree)
+  // Browsers load this file, and lru-cache would add 21 KB for this line.
   if (trees.size > cachedTrees) trees.delete(trees.keys().next().value ?? '')
   return tree
 }

@@ -243,6 +243,7 @@ export class ForwardedWrites {
         if (!(error instanceof HoldfastError)) throw error
         if (!this.waitsFor(error)) return await refused(error)
         await meanwhile?.()
+        // The fake timers of the tests replace only the global timer, not `node:timers/promises`.
         await new Promise((resolve) => setTimeout(resolve, againMs))
       }
     }
