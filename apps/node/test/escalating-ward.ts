@@ -24,7 +24,7 @@ export function ward() {
   let sent = 0
 
   /** The operation that a node would post now. */
-  function escalation(original, { help = null, missing = [], isLegacy = false } = {}) {
+  function escalation(original, { help = null, missing = [], isPlain = false } = {}) {
     const { directory } = machine.machine
     const [alarm, overlay] = [f.alarm(original), f.overlay()]
     const ref = alarmRefOf(directory, alarm)
@@ -39,7 +39,7 @@ export function ward() {
       2,
       cara,
     )
-    return { ...operation, data: { ...operation.data, ...(!isLegacy && { nodeText }) } }
+    return { ...operation, data: { ...operation.data, ...(!isPlain && { nodeText }) } }
   }
   function post(operation) {
     const [{ value }] = machine.apply([JSON.parse(operationText(operation))]).outcomes

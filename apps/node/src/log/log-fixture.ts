@@ -8,7 +8,7 @@ import { createLogger } from '../platform/logger.ts'
 import { type Actor, commandTypes, systemActor } from '../state/commands.ts'
 import { writeEmptyDatabase } from '../state/database-fixture.ts'
 import { Directory } from '../state/directory.ts'
-import { isProposedByNodes } from '../state/proposers.ts'
+import { handlers } from '../state/handlers.ts'
 import { TestClock } from '../trust/clock-fixture.ts'
 import { FacilityTime } from './facility-time.ts'
 import { LocalLog } from './local-log.ts'
@@ -118,7 +118,7 @@ export class TestLog implements AsyncDisposable {
 
 /** A node where it has a reason, and the person otherwise. */
 export const proposerOf = (name: string): Actor =>
-  isProposedByNodes(name) ? systemActor : { id: personId, name: 'anna', remote: '' }
+  handlers[name]?.by === 'node' ? systemActor : { id: personId, name: 'anna', remote: '' }
 
 export const personId = 'p_00000000000000000001'
 export const channelId = 'c_00000000000000000001'

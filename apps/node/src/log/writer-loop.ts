@@ -6,6 +6,7 @@ import { databaseLimits, openDatabase } from '@holdfast/db'
 import { isDiskFull } from '../platform/disk.ts'
 import { type Applied, StateMachine } from '../state/machine.ts'
 import { type LogEntry, LogGapError } from '../state/sequencer.ts'
+import { repairs } from '../upgrade/repairs/repairs.ts'
 import { decodeEntry } from './etcd/batch-codec.ts'
 import { purgeWal, textTables } from './wal-purge.ts'
 import type {
@@ -36,7 +37,7 @@ export function serveWriter(port: MessagePort, { databaseFile, synchronous, node
   const db = openDatabase(databaseFile, { role: 'writer', synchronous, checkpointPages })
   /** How long the last commit took, ms. */
   let flushMs = 0
-  const machine = new StateMachine(db, (commit) => {
+  const machine = new StateMachine(db, repairs, (commit) => {
     const startedAt = performance.now()
     commit()
     flushMs = performance.now() - startedAt

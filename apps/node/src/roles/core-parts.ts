@@ -41,7 +41,6 @@ import type { LostEntries } from '../services/messaging/messages/lost-entries.ts
 import { Retention } from '../services/messaging/messages/retention.ts'
 import { undeliveredAlertPart } from '../services/messaging/messages/undelivered-alert.ts'
 import { NoticesService } from '../services/messaging/notices/notices.ts'
-import { membershipReviewPart } from '../services/messaging/tokens/membership-review.ts'
 import { Outgoing } from '../services/messaging/tokens/outgoing.ts'
 import { programAlertsPart } from '../services/messaging/tokens/program-alerts.ts'
 import { TokensService } from '../services/messaging/tokens/tokens.ts'
@@ -60,6 +59,7 @@ import { nodeNetwork } from '../services/operations/security/node-network.ts'
 import { nodeSecurityPart } from '../services/operations/security/node-security.ts'
 import { SecurityService } from '../services/operations/security/security.ts'
 import { SettingsService } from '../services/operations/settings/settings.ts'
+import { repairsPart } from '../services/operations/updates/repairs-part.ts'
 import { isRestoreDrill } from '../state/restore-drill.ts'
 import type { NodeRoleOptions } from './node-role.ts'
 import type { sharedServices } from './shared-services.ts'
@@ -107,7 +107,7 @@ export function coreParts(
     new TokensService(shared),
     new Outgoing({ ...shared, leads: () => shared.leads() && !isRestoreDrill(shared.directory) }),
     programAlertsPart(shared),
-    membershipReviewPart(shared),
+    repairsPart(shared),
     new GrantsService(shared),
     new NoticesService(core),
     new NodeRestart(shared, options),

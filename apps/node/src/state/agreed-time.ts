@@ -1,7 +1,7 @@
 /**
  * What the nodes agree about the time. Each tells now and then what its clocks say; what a majority has reached is true as
- * long as most clocks are not ahead, so that no single one decides. Before the first word of this kind, in the log of an
- * older version, batches mean what they meant there.
+ * long as most clocks are not ahead, so that no single one decides. Until the first such report, the time of a
+ * batch is not limited.
  */
 import type { ChannelRecord, Directory } from './directory.ts'
 import { messageKey } from './keys.ts'

@@ -2,6 +2,7 @@
 
 import { memberRoles } from '@holdfast/api/contract/names'
 import fc from 'fast-check'
+import type { RepairName } from '../upgrade/repairs/repairs.ts'
 import { alarmPolicyPayloads } from './alarm-policy-command-fixture.ts'
 import { spanOf } from './alarms/timeline-spans.ts'
 import { alertPayloads } from './alert-command-fixture.ts'
@@ -12,7 +13,7 @@ import { certificatePayloads } from './certificate-command-fixture.ts'
 import { clusterPayloads, rolloutPayloads } from './cluster-command-fixture.ts'
 import { type Actor, type commandTypes, systemActor } from './commands.ts'
 import { edgePayloads, orThroughEdge } from './edges-fixture.ts'
-import type { ControlName } from './handlers.ts'
+import type { ControlName as StateName } from './handlers.ts'
 import { providerPayloads } from './identities/command-fixture.ts'
 import { importPayloads } from './imports/import-fixture.ts'
 import { owner } from './machine-fixture.ts'
@@ -60,6 +61,8 @@ const membership = {
   members,
   groups: fc.uniqueArray(groupId, { maxLength: 2 }),
 }
+
+type ControlName = StateName | RepairName
 
 /** A payload for every control command; the type makes sure that none is forgotten. */
 const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {

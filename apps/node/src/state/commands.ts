@@ -41,9 +41,9 @@ export type MessageCommand = [
   body: string,
   priority: number,
   reply: number | null,
-  /** Ids; absent: it carries none. Files exist only since every node understands them. */
+  /** Ids; absent: it carries none. */
   files?: string[] | null,
-  /** When it was written, ms since 1970, if that was at a site whose line was cut; the same holds for edge nodes. */
+  /** When it was written, ms since 1970, if that was at a site whose line was cut. */
   writtenAt?: number | null,
   /** Number of the edge node that it came through. */
   edge?: number,
@@ -56,7 +56,7 @@ export type EditCommand = [
   target: number,
   body: string,
   edge?: number,
-  /** Of an edit that was queued at that edge node: its author knew the target's edits up to this sequence. Since 0.3.0. */
+  /** Of an edit that was queued at that edge node: its author knew the target's edits up to this sequence. */
   seen?: number,
 ]
 export type DeleteCommand = [
@@ -67,7 +67,7 @@ export type DeleteCommand = [
   target: number,
   edge?: number,
 ]
-/** Any operation of contract/operations.ts; `Operation` in operations/codec.ts describes the fields. Since 0.3.0. */
+/** Any operation of contract/operations.ts; `Operation` in operations/codec.ts describes the fields. */
 export type GenericCommand = [
   type: 6,
   channelNo: number,

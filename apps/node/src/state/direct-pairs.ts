@@ -28,7 +28,7 @@ export const peerIdOf = (directKey: string, personId: string): string =>
 
 /**
  * The id of a new direct channel. It is derived from the pair, so the core and a disconnected edge node choose the same one, and
- * it still identifies the pair after a restore has lost the channel. Channels created before 0.3.0 have random ids.
+ * it still identifies the pair after a restore has lost the channel. A stored channel may have a random id, so look a pair up by its key.
  */
 export function directChannelId(a: string, b: string): string {
   const hash = createHash('sha256').update(directKeyOf(a, b)).digest('hex')

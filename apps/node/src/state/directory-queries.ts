@@ -3,7 +3,7 @@ import { identitiesColumn } from './identities/identity.ts'
 
 /** What memory holds of each table. Columns are named where a table has others too, which only queries need. */
 export const select = {
-  person: `SELECT id, no, name, displayName, role, kind, status, mustChange, failedLogins, lockedUntil, createdAt, updatedAt, lastSeenAt, factorAskedAt, factorOverdue, factorResetBy, pastClosedAt, pastClosedBy, can, networks, pushTo, pushCa, (SELECT json_group_array(DISTINCT kind) FROM factor WHERE personId = person.id) AS factors, ${identitiesColumn} FROM person`,
+  person: `SELECT id, no, name, displayName, role, kind, status, mustChange, createdAt, updatedAt, lastSeenAt, factorAskedAt, factorOverdue, factorResetBy, pastClosedAt, pastClosedBy, can, networks, pushTo, pushCa, (SELECT json_group_array(DISTINCT kind) FROM factor WHERE personId = person.id) AS factors, ${identitiesColumn} FROM person`,
   group: 'SELECT * FROM "group"',
   channel: 'SELECT * FROM channel',
   session: 'SELECT * FROM session',

@@ -77,7 +77,7 @@ export interface EdgeRecord
 }
 
 type EdgeRow = Omit<Row<'edge'>, 'hash' | 'grantId'>
-type PersonRow = Omit<Row<'person'>, 'passwordHash' | 'heldSince'> & {
+type PersonRow = Omit<Row<'person'>, 'passwordHash' | 'heldSince' | 'failedLogins' | 'lockedUntil'> & {
   role: Role
   kind: 'person' | 'service'
   status: 'active' | 'suspended' | 'erased'
@@ -109,7 +109,7 @@ export class Directory {
   readonly edges = new Map<string, EdgeRecord>()
   readonly edgesByNo = new Map<number, EdgeRecord>()
   readonly memberJournal = new MemberJournal()
-  /** People whose name 0.1.0 stored in another form than NFC. */
+  /** People whose stored name is not in the form NFC. */
   private readonly unnormalised = new Set<PersonRecord>()
   private readonly peopleBySubject = new Map<string, PersonRecord>()
   private readonly channelsOfPerson = new Map<number, Set<ChannelRecord>>()

@@ -18,7 +18,7 @@ export const defaultPolicy = {
   factorGraceDays: 14,
   browserStorage: true,
   pagerText: true,
-  // Scripts that turn off only `pagerText` expect the button, as in 0.3.0.
+  // Scripts that turn off only `pagerText` expect the button to stay.
   pagerAckWithoutText: true,
   serviceBudget: 20,
   allowedOrigins: '',

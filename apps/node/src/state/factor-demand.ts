@@ -38,7 +38,7 @@ export function factorTime(
 
 /**
  * What the person still has to add; null: nothing, or they were not asked yet.
- * @param isAtEdge a replica that 0.2.0 wrote has no groups to find their rule by, so an edge node goes by the core's record
+ * @param isAtEdge a replica may lack the groups to find their rule by, so an edge node goes by the core's record
  */
 export function factorDue(directory: Directory, person: PersonRecord, isAtEdge = false): FactorDue | null {
   const { factorAskedAt, factorOverdue: isOver } = person

@@ -51,8 +51,7 @@ const overheadBytes = 16 * 1024
 const ownRoomSql = `SELECT coalesce(sum(bytes + files * ${overheadBytes}), 0) FROM file_sum WHERE personNo = ?`
 
 /**
- * `admitFile`, and the overhead of the files that the person has. The state machine does not ask this: nodes of an older version would decide
- * otherwise about the same command.
+ * `admitFile`, and the overhead of the files that the person has. The state machine checks only `admitFile`.
  * @throws HoldfastError when this person may not begin to upload such a file
  */
 export function admitUpload(rules: FileRules, file: NewFile, sum: Sum): void {

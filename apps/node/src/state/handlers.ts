@@ -17,7 +17,6 @@ import { diskHandlers } from './apply/disks.ts'
 import { dutyHandlers } from './apply/duty.ts'
 import { dutyHistoryHandlers } from './apply/duty-history.ts'
 import { edgeHandlers } from './apply/edges.ts'
-import { erasedNameHandlers } from './apply/erased-names.ts'
 import { factorHandlers } from './apply/factors.ts'
 import { fileHandlers } from './apply/files.ts'
 import { grantHandlers } from './apply/grants.ts'
@@ -26,7 +25,6 @@ import { identityHandlers } from './apply/identities.ts'
 import { importHandlers } from './apply/imports.ts'
 import { ldapHandlers } from './apply/ldap.ts'
 import { ldapSyncHandlers } from './apply/ldap-sync.ts'
-import { membershipReviewHandlers } from './apply/membership-review.ts'
 import { messageHandlers } from './apply/messages.ts'
 import { noticeHandlers } from './apply/notices.ts'
 import { oidcHandlers } from './apply/oidc.ts'
@@ -53,7 +51,6 @@ import type { Handler, Handling } from './applying.ts'
 
 const table = {
   ...personHandlers,
-  ...erasedNameHandlers,
   ...pastHandlers,
   ...groupHandlers,
   ...identityHandlers,
@@ -64,7 +61,6 @@ const table = {
   ...grantHandlers,
   ...tokenHandlers,
   ...sourceRuleHandlers,
-  ...membershipReviewHandlers,
   ...authHandlers,
   ...noticeHandlers,
   ...alertHandlers,
@@ -109,5 +105,5 @@ export type ControlName = keyof typeof table
 export type ControlPayload<N extends ControlName> =
   (typeof table)[N]['apply'] extends Handler<infer P> ? P : never
 
-/** Every control command of the log. A name that was in a release is never given another meaning. */
+/** Every control command of the log, except the repairs in `upgrade/`. A name that was in a release is never given another meaning. */
 export const handlers = table as unknown as Record<string, Handling<unknown>>

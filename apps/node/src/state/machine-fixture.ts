@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { openDatabase } from '@holdfast/db'
 import type Database from 'better-sqlite3'
+import { repairs } from '../upgrade/repairs/repairs.ts'
 import { genesisHash, nextHash } from './audit/chain.ts'
 import { signedCheckpoints } from './audit/signer-fixture.ts'
 import { type Actor, commandTypes, encodeBatch, systemActor } from './commands.ts'
@@ -30,7 +31,7 @@ export class TestMachine implements Disposable {
     this.file = join(this.#folder, 'cluster.db')
     writeEmptyDatabase(this.file)
     this.db = openDatabase(this.file, { role: 'writer', synchronous: 'NORMAL' })
-    this.machine = new StateMachine(this.db)
+    this.machine = new StateMachine(this.db, repairs)
     this.machine.load()
   }
 
@@ -64,7 +65,7 @@ export class TestMachine implements Disposable {
   }
 
   protected reload(): void {
-    this.machine = new StateMachine(this.db)
+    this.machine = new StateMachine(this.db, repairs)
     this.machine.load()
   }
 

@@ -9,7 +9,7 @@ import { applyMarks } from './apply/messages.ts'
 import { applyOperation } from './apply/operations.ts'
 import { applySeen } from './apply/presence.ts'
 import { SourceGuard } from './apply/source-guard.ts'
-import { Applying } from './applying.ts'
+import { Applying, type Handlers } from './applying.ts'
 import { beginBranch, beginRun, setWhole } from './branches.ts'
 import { noteChanges } from './changes.ts'
 import { asCommand } from './command-shape.ts'
@@ -66,11 +66,20 @@ export class StateMachine {
   private run: string | null = null
 
   private readonly commit: (work: () => void) => void
+  private readonly handlers: typeof handlers
 
-  /** @param commit runs what puts a transaction on the disk, for a caller that wants to know how long that takes */
-  constructor(db: Database.Database, commit: (work: () => void) => void = (work) => work()) {
+  /**
+   * @param repairs the commands of `upgrade/`, which a machine that applies a log must have
+   * @param commit runs what puts a transaction on the disk, for a caller that wants to know how long that takes
+   */
+  constructor(
+    db: Database.Database,
+    repairs: Handlers = {},
+    commit: (work: () => void) => void = (work) => work(),
+  ) {
     this.db = db
     this.commit = commit
+    this.handlers = { ...handlers, ...(repairs as typeof handlers) }
     this.directory = new Directory(db)
     this.applying = new Applying(db, this.directory)
     this.sequencer = new Sequencer(db)
@@ -254,7 +263,7 @@ export class StateMachine {
 
   /** A control command that is refused half-way leaves nothing behind: rows, effects and audit chain go back. */
   private applyControl(name: string, actor: Actor, payload: unknown): Outcome {
-    const handler = Object.hasOwn(handlers, name) ? handlers[name] : undefined
+    const handler = Object.hasOwn(this.handlers, name) ? this.handlers[name] : undefined
     if (handler === undefined)
       return {
         refused: ['internal', `This node does not know the command ${name}; it runs an older version.`],
@@ -265,7 +274,7 @@ export class StateMachine {
     applying.observer = guard
     this.db.exec('SAVEPOINT control')
     try {
-      admitProposer(this.directory, name, actor)
+      admitProposer(this.directory, { name, by: handler.by }, actor)
       const value = handler.apply(applying, payload, actor)
       guard.settle(actor)
       this.db.exec('RELEASE control')

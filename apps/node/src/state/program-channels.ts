@@ -32,7 +32,7 @@ export function isSource(directory: Lookup, program: PersonRecord): boolean {
   )
 }
 
-/** Built-in programs have no list, and those of an earlier release may have none yet. Every named channel then counts. */
+/** Built-in programs have no list, and others may have none yet. Every named channel then counts. */
 export function isAssigned({ settings }: Lookup, program: PersonRecord, channel: ChannelRecord): boolean {
   if (channel.kind === 'direct') return false
   return settings.get(`program.channels.${program.id}`)?.includes(channel.id) ?? true

@@ -5,6 +5,7 @@
  * retention is on.
  */
 import Database from 'better-sqlite3'
+import { repairs } from '../upgrade/repairs/repairs.ts'
 import { aheadMs } from './agreed-time.ts'
 import { encodeBatch } from './commands.ts'
 import { type Applied, StateMachine } from './machine.ts'
@@ -79,7 +80,7 @@ class SimulatedNode {
   constructor(id: string, image: Buffer) {
     this.id = id
     this.db = open(image)
-    this.machine = new StateMachine(this.db)
+    this.machine = new StateMachine(this.db, repairs)
     this.machine.load()
   }
 
@@ -89,7 +90,7 @@ class SimulatedNode {
       this.db.close()
       this.db = open(image)
     }
-    this.machine = new StateMachine(this.db)
+    this.machine = new StateMachine(this.db, repairs)
     this.machine.load()
     this.late.push(...this.flights)
     this.flights = []

@@ -2,6 +2,9 @@
 import type Database from 'better-sqlite3'
 import { readSetting } from '../state/settings/settings.ts'
 import { rekeyAlertMutes } from './alert-mutes.ts'
+import { dropConversationNames } from './conversation-names.ts'
+import { dropRetiredSettings } from './retired-settings.ts'
+import { startIdleTimes } from './session-use.ts'
 
 export interface UpgradeStep {
   run: (db: Database.Database) => void
@@ -10,7 +13,12 @@ export interface UpgradeStep {
 }
 
 /** In the order in which they run. */
-const steps: readonly UpgradeStep[] = [{ run: rekeyAlertMutes, on: 'core' }]
+const steps: readonly UpgradeStep[] = [
+  { run: rekeyAlertMutes, on: 'core' },
+  { run: startIdleTimes, on: 'core' },
+  { run: dropConversationNames, on: 'all' },
+  { run: dropRetiredSettings, on: 'all' },
+]
 
 /** Call it after `migrate`, and before anything reads the state. If a step throws, nothing is changed. */
 export function upgradeState(db: Database.Database, list: readonly UpgradeStep[] = steps): void {

@@ -4,6 +4,7 @@ import { clusterMigrations, migrate, openDatabase } from '@holdfast/db'
 import { expect, test } from 'vitest'
 import { storedDirectory } from '../../src/state/machine-fixture.ts'
 import { declarationOf, type SettingKey } from '../../src/state/settings/table.ts'
+import { upgradeState } from '../../src/upgrade/upgrade.ts'
 import { unpackFixture } from './fixture.ts'
 import releases from './releases.json' with { type: 'json' }
 
@@ -16,6 +17,7 @@ test.each(releases)(
       using stack = new DisposableStack()
       const db = stack.adopt(openDatabase(join(folder, 'cluster.db'), { role: 'writer' }), (db) => db.close())
       migrate(db, clusterMigrations)
+      upgradeState(db)
       const { settings } = storedDirectory(db)
       const rows = db.prepare<[], { key: SettingKey; value: string }>('SELECT key, value FROM setting').all()
       expect(rows.map(({ key }) => key)).toContain('policy')

@@ -1,6 +1,6 @@
-/** The check for names from 0.1.0 that differ only in their Unicode form. */
-import { plainName } from '@holdfast/api/contract/name-text'
+/** The check for names that differ only in their Unicode form. */
 import type Database from 'better-sqlite3'
+import { collidingNames } from '../../upgrade/name-collisions.ts'
 import { type Finding, warning } from './doctor-finding.ts'
 
 const tables = {
@@ -11,20 +11,13 @@ const tables = {
 
 /** One warning for each set of names with the same normalised form. @param db cluster.db */
 export function nameCollisions(db: Database.Database): Finding[] {
-  return Object.entries(tables).flatMap(([table, { plural, fix }]) => {
-    const rows = db
-      .prepare<[], { id: string; name: string }>(
-        `SELECT id, name FROM "${table}" WHERE name IS NOT NULL ORDER BY id`,
-      )
-      .all()
-    return [...Map.groupBy(rows, ({ name }) => plainName(name)).values()]
-      .filter((same) => same.length > 1)
-      .map((same) =>
-        warning(
-          'names',
-          `${same.length} ${plural} have names that differ only in their Unicode form: ${same.map(({ id, name }) => `${name} (${id})`).join(', ')}.`,
-          `Refer to each by its exact spelling or its id. ${fix}`,
-        ),
-      )
-  })
+  return Object.entries(tables).flatMap(([table, { plural, fix }]) =>
+    collidingNames(db, table).map((same) =>
+      warning(
+        'names',
+        `${same.length} ${plural} have names that differ only in their Unicode form: ${same.map(({ id, name }) => `${name} (${id})`).join(', ')}.`,
+        `Refer to each by its exact spelling or its id. ${fix}`,
+      ),
+    ),
+  )
 }

@@ -1,5 +1,6 @@
 /** The text filter of the audit search. */
-import { auditView, redactEvent } from './view.ts'
+import { redactEvent } from '../../upgrade/audit-urls.ts'
+import { auditView } from './view.ts'
 
 /** Ignores case in every script. Lower case alone would keep ß apart from SS, and ς apart from σ. */
 const fold = (text: string): string =>

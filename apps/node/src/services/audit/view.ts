@@ -1,16 +1,9 @@
 import type { AuditView } from '@holdfast/api/contract/audit'
-import { redactUrl } from '@holdfast/api/contract/redact-url'
 import { parseEvent } from '../../state/audit/chain.ts'
+import { redactEvent } from '../../upgrade/audit-urls.ts'
 
 /** Characters of a text that is no event which are shown; enough to see what it was. */
 const shownChars = 1000
-
-/** Cannot match inside a JSON string, where quotes are escaped. */
-const webhookUrl = /(?<="pushTo":)"((?:[^"\\]|\\.)*)"/g
-
-/** Releases before 0.4.0 recorded a webhook's whole URL. The stored text cannot change, because its hash is signed. */
-export const redactEvent = (event: string): string =>
-  event.replace(webhookUrl, (_, url: string) => JSON.stringify(redactUrl(url)))
 
 /**
  * A row as people see it. A row that somebody tampered with is shown as it stands: one that cannot be read must not

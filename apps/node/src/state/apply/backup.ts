@@ -110,7 +110,6 @@ const proven: Handler<BackupProofInput> = (applying, p, actor) => {
   const newest = all.toSorted(([, a], [, b]) => b.at - a.at).slice(0, keptProofs)
   storeSetting(applying, 'backup-proofs', Object.fromEntries(newest))
   const failures = applying.directory.settings.get('backup-failures')
-  // Versions before 0.5 apply this command too, and have no such setting.
   if (failures.length > 0)
     storeSetting(
       applying,

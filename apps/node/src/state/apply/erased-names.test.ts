@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import { unscrubbedPeople } from '../../upgrade/repairs/erased-people.ts'
 import { systemActor } from '../commands.ts'
-import { unscrubbedPeople } from '../erased.ts'
 import { ErasureFacility, kaja } from '../erasure-fixture.ts'
 import { idOf, rowsOf } from '../machine-fixture.ts'
 

@@ -4,11 +4,11 @@
  */
 
 import type { Row } from '@holdfast/db'
-import type { Applying, Handler, Handlers } from '../applying.ts'
+import type { Applying } from '../applying.ts'
 import { builtInPrograms } from '../built-in-programs.ts'
 import type { PersonRecord } from '../directory.ts'
-import { erasedFileName, erasedPersonName, unscrubbedPeople } from '../erased.ts'
-import { replaceItems, withoutLegacyFiles, withoutLegacyNames } from '../references/legacy-texts.ts'
+import { erasedFileName, erasedPersonName } from '../erased.ts'
+import { replaceItems, withoutPlainFiles, withoutPlainNames } from '../references/plain-texts.ts'
 import { storeSetting } from '../store-setting.ts'
 import { scrubExpiredFiles } from './erased-files.ts'
 import { addedNoticeSql, parseAddedNotice } from './members.ts'
@@ -43,7 +43,7 @@ export function scrubNames(
   const nos = people.map(({ no }) => no)
   for (const { id } of people) followErasure(applying, id)
   scrubChannelNotices(applying, erased)
-  scrubLegacyTexts(applying, erased)
+  scrubPlainTexts(applying, erased)
   scrubUndelivered(applying, erased, [...fileNames, ...scrubExpiredFiles(applying, nos)])
   for (const login of erased.flatMap(({ logins }) => logins)) scrubLogin(applying, login)
   const key = 'scrubbed-copies'
@@ -115,7 +115,7 @@ function scrubbedNotice(
 }
 
 /** These texts do not identify the people whom they name, so a namesake loses the name there too. */
-function scrubLegacyTexts(applying: Applying, erased: readonly FormerNames[]): void {
+function scrubPlainTexts(applying: Applying, erased: readonly FormerNames[]): void {
   const { directory } = applying
   const senders = JSON.stringify(builtInPrograms(directory).map(({ no }) => no))
   for (const { id, erasedAt, displayNames } of erased) {
@@ -126,7 +126,7 @@ function scrubLegacyTexts(applying: Applying, erased: readonly FormerNames[]): v
        AND EXISTS (SELECT 1 FROM json_each(?) WHERE instr(body, value) > 0) ORDER BY +key`,
       ...[senders, erasedAt, JSON.stringify(names)],
     )) {
-      const scrubbed = withoutLegacyNames(source === id ? withoutLegacyFiles(body) : body, names)
+      const scrubbed = withoutPlainNames(source === id ? withoutPlainFiles(body) : body, names)
       if (scrubbed !== body) rewriteText(applying, key, scrubbed)
     }
   }
@@ -156,7 +156,7 @@ function scrubUndelivered(
       stored.operation.nodeText !== undefined
         ? current.body
         : programs.includes(personId)
-          ? withoutLegacyNames(row.body, names)
+          ? withoutPlainNames(row.body, names)
           : parseAddedNotice(row) === null
             ? withoutFiles(row.body)
             : scrubbedNotice(applying, row, erased)
@@ -190,13 +190,3 @@ function scrubLogin(applying: Applying, login: string): void {
     if (value?.by === login) storeSetting(applying, key, { ...value, by: erasedPersonName })
   }
 }
-
-/** Completes the erasure of people who were erased while a node ran an older version. */
-const scrubErased: Handler<Record<string, never>> = (applying) => {
-  const people = unscrubbedPeople(applying.directory)
-  if (people.length > 0) scrubNames(applying, people)
-}
-
-export const erasedNameHandlers = {
-  'person.scrubErased': { apply: scrubErased, by: 'node' },
-} satisfies Handlers

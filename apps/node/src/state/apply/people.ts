@@ -15,7 +15,7 @@ import type { User } from '@holdfast/api/contract/permissions/facts'
 import { demand } from '@holdfast/api/contract/permissions/refusal'
 import { mayLeaveFirstPassword, type Role } from '@holdfast/api/contract/policy'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
-import { builtInPrograms, isBuiltIn } from '../built-in-programs.ts'
+import { isBuiltIn } from '../built-in-programs.ts'
 import type { Actor } from '../commands.ts'
 import type { PersonRecord } from '../directory.ts'
 import { refuseProviderAccount } from '../identities/local-password.ts'
@@ -202,7 +202,7 @@ const suspend: Handler<{ id: string }> = (applying, { id }, actor) => {
   closeCompleteAlarms(applying, actor)
 }
 
-const resume: Handler<{ id: string }> = (applying, { id }, actor) => {
+export const resumePerson: Handler<{ id: string }> = (applying, { id }, actor) => {
   const person = admitAccountChange(applying, 'resume', actor, id)
   applying.run(
     "UPDATE person SET status = 'active', failedLogins = 0, lockedUntil = 0, updatedAt = ? WHERE id = ?",
@@ -212,12 +212,6 @@ const resume: Handler<{ id: string }> = (applying, { id }, actor) => {
   applying.run('UPDATE identity SET suspendedBySync = 0 WHERE personId = ?', id)
   applying.changed('person', id)
   applying.audit(actor, { action: 'person.resumed', target: id, detail: { name: person.name } })
-}
-
-/** Version 0.3 let staff suspend a built-in program. */
-const resumeBuiltIn: Handler<Record<string, never>> = (applying, _payload, actor) => {
-  for (const { id, status } of builtInPrograms(applying.directory))
-    if (status === 'suspended') resume(applying, { id }, actor)
 }
 
 const unlock: Handler<{ id: string }> = (applying, { id }, actor) => {
@@ -353,8 +347,7 @@ export const personHandlers = {
   'person.update': { apply: updatePerson, by: 'person' },
   'person.setRole': { apply: setRole, by: 'person' },
   'person.suspend': { apply: suspend, by: 'person' },
-  'person.resume': { apply: resume, by: 'person' },
-  'person.resumeBuiltIn': { apply: resumeBuiltIn, by: 'node' },
+  'person.resume': { apply: resumePerson, by: 'person' },
   'person.unlock': { apply: unlock, by: 'person' },
   'person.eraseAndKeepName': { apply: eraseAndKeepName, by: 'person' },
   'person.endSessions': { apply: endAllSessions, by: 'person' },

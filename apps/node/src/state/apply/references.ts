@@ -13,8 +13,8 @@ import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import { nodeTextData } from '../node-text-data.ts'
 import type { Operation } from '../operations/codec.ts'
 import { CurrentCopy, contentOf, correctedQuote, deletedQuote } from '../references/current-copy.ts'
-import { replaceLegacyQuote } from '../references/legacy-texts.ts'
 import { expiredOrphans } from '../references/orphans.ts'
+import { replacePlainQuote } from '../references/plain-texts.ts'
 import { copiesOf, dropReferences, entriesNaming, storeReferences } from '../references/reference-rows.ts'
 import { fitted, quotesText } from '../references/text-parts.ts'
 import { cancelAlarmOf } from './alarms.ts'
@@ -147,7 +147,7 @@ function refresh(applying: Applying, key: number, change?: TextChange): void {
     const remaining = (rings && copy.remainingQuote()) || deletedQuote
     const after =
       change.after !== null && copy.mayReceive(change.key) ? correctedQuote(change.after) : remaining
-    const body = replaceLegacyQuote(row.body, change.before, inEnglish(after))
+    const body = replacePlainQuote(row.body, change.before, inEnglish(after))
     if (body !== row.body) rewriteText(applying, key, inEnglish(fitted(joinTexts([body]))))
     // A shortened quote cannot be found.
     else if (body.endsWith('…') && !rings) revise(applying, key, { body: '', data: null })

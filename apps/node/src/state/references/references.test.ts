@@ -14,8 +14,8 @@ import { fitted, partsOf, quoteOf } from './text-parts.ts'
 const note = 'Unacknowledged alarm from Panel in #ward (escalation step 1).'
 
 describe.each([
-  ['with ID and values', { isLegacy: false }],
-  ['with only its English text', { isLegacy: true }],
+  ['with ID and values', { isPlain: false }],
+  ['with only its English text', { isPlain: true }],
 ])('an escalation %s', (_, format) => {
   test.each(['remove', 'expire'] as const)('ends with its original, and so does the key: %s', (end) => {
     const w = ward()

@@ -84,7 +84,7 @@ export const offlineReport = z.object({
 
 export const settingsByKey = {
   facility: setting(text, '', 'all'),
-  /** In ASCII. An older facility may have none. */
+  /** In ASCII. A facility may have none. */
   domain: optional(text, 'all'),
   /** `facilitySettings` adds the default of each missing field. */
   policy: setting(settingsUpdate.omit({ version: true, facility: true }), {}, 'all'),
@@ -94,8 +94,6 @@ export const settingsByKey = {
   /** The channels that new users join. */
   defaultChannels: setting(ids, []),
   /** The numbers of the erased users whose names have been removed. */
-  'scrubbed-people': setting(z.array(z.int()), []),
-  /** The same from 0.5.0 on, which also covers escalations and alerts. */
   'scrubbed-copies': setting(z.array(z.int()), []),
   /** The existing users that an export's users were matched with, by the ID that the import would have assigned. */
   'import.matches': map(text),
@@ -187,8 +185,6 @@ export const settingsByKey = {
   refused: optional(text, 'local'),
   /** The keys of the entries to fetch again, as JSON. */
   stale: optional(text, 'local'),
-  /** Unused; an edge node that ran 0.2.0 may still have it. */
-  pasts: optional(text, 'local'),
   /** The row's `updatedAt` is the start of the lease for offline sign-in. */
   'lease-renewed': setting(z.null(), null, 'local'),
 }

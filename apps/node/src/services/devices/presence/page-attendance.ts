@@ -5,7 +5,7 @@ import { version } from '../../../platform/version.ts'
 import type { Attendance } from './attendance.ts'
 
 /** Name of a browser that is not enrolled as a device. */
-export const pageClient = 'holdfast-browser'
+const pageClient = 'holdfast-browser'
 
 export type PageCaller = Pick<Caller, 'personId' | 'deviceId'> & Partial<Pick<Caller, 'remote'>>
 

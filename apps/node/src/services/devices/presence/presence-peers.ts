@@ -31,7 +31,7 @@ const deviceSchema = z.object({
   pager: z.literal(true).optional(),
   /** Its node cannot write, so new alarms do not reach it. */
   isolated: z.literal(true).optional(),
-  /** Why the client cannot sound an alarm. A node before 0.5.0 neither reports nor forwards this. */
+  /** Why the client cannot sound an alarm. */
   silent: z.enum(unreachableReasons).optional().catch('not-responding'),
   /** Milliseconds since 1970. */
   since: z.number(),

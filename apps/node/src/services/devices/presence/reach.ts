@@ -4,7 +4,6 @@ import type { Clock } from '../../../platform/clock.ts'
 import type { ChannelRecord, Directory } from '../../../state/directory.ts'
 import { isServedAt } from '../../../state/edge-scope.ts'
 import { edgeOf, type ReportedConnection } from './connection-views.ts'
-import { pageClient } from './page-attendance.ts'
 
 /** Why this connection cannot sound an alarm of the channel now; null: it can. */
 export function obstacleOf(
@@ -13,8 +12,6 @@ export function obstacleOf(
   channel?: ChannelRecord,
 ): UnreachableReason | null {
   if (connection.silent) return connection.silent
-  // A node before 0.5.0 marks a page without a connection only by this name.
-  if (connection.client === pageClient) return 'not-connected'
   if (connection.isolated) return 'no-quorum'
   const edge = edgeOf(directory, connection)
   if (edge === undefined || channel === undefined || isServedAt(directory, edge, channel)) return null

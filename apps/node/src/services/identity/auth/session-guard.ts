@@ -26,7 +26,6 @@ import { type BrowserFailover, invalidFailover } from './failover/browser-failov
 import type { ProofsHere } from './proofs-here.ts'
 import { addressRefused, unknownSession, unknownToken } from './session-errors.ts'
 import type { SessionUse } from './session-use.ts'
-import type { UntrackedSessions } from './untracked-sessions.ts'
 
 /** The resolution of a proof's time. */
 const proofResolutionMs = 1000
@@ -97,7 +96,6 @@ export class SessionGuard {
   private readonly barrier: ReadBarrier
   private readonly restoredAt: () => number | null
   private readonly use: Pick<SessionUse, 'used' | 'shown'> | undefined
-  private readonly untracked: Pick<UntrackedSessions, 'lifeOf'> | null
   private readonly proofs: Pick<ProofsHere, 'has'> | undefined
   private readonly home: Pick<Home, 'find' | 'offline' | 'proven'> | null
   private readonly failover: Pick<BrowserFailover, 'open'> | null
@@ -113,7 +111,6 @@ export class SessionGuard {
     restoredAt?: () => number | null
     /** Told of every session that is shown, and on which device. */
     use?: Pick<SessionUse, 'used' | 'shown'>
-    untracked?: Pick<UntrackedSessions, 'lifeOf'> | null
     /** Proofs that could not be stored. */
     proofs?: Pick<ProofsHere, 'has'>
     /** Of an edge node: home, which has the sessions. */
@@ -124,7 +121,6 @@ export class SessionGuard {
     this.failover = options.failover ?? null
     this.home = options.home ?? null
     this.use = options.use
-    this.untracked = options.untracked ?? null
     this.proofs = options.proofs
     this.barrier = new ReadBarrier(options.catchUp ?? (() => Promise.resolve()))
     this.restoredAt = options.restoredAt ?? (() => null)
@@ -312,7 +308,7 @@ export class SessionGuard {
     const device = deviceId === null ? null : this.directory.devices.get(deviceId)
     if (device === undefined || device?.status === 'revoked')
       return new HoldfastError('device-revoked', 'This device was revoked.')
-    const life = session && (this.untracked?.lifeOf(session) ?? sessionLife(this.directory, session))
+    const life = session && sessionLife(this.directory, session)
     if (life === undefined || this.clock.isOver(life))
       return (person?.can ?? null) === null ? unknownSession(null, this.cutoffs()) : unknownToken()
     if (person?.status !== 'active') return new HoldfastError('session-ended', 'This account is suspended.')

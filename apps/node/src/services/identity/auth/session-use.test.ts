@@ -11,7 +11,7 @@ test("a token's first use without a quorum is recorded afterwards", async () => 
   const token = { id: idOf('t', 1), hash: 'ab', lifeMs: null }
   const program = { id: idOf('p', 9), name: 'ups', displayName: 'UPS', can: ['post' as const], networks: [] }
   await log.control('token.create', { ...program, channels: [], token })
-  const use = new SessionUse({ directory, proposer, clock, logger, open: () => [], untracked: null })
+  const use = new SessionUse({ directory, proposer, clock, logger, open: () => [] })
   vi.spyOn(proposer, 'propose').mockRejectedValueOnce(new HoldfastError('no-quorum', 'There is no quorum.'))
   use.used(directory.sessions.get(token.id)!)
   await use.write()
@@ -31,7 +31,7 @@ test('the use of a rested session is recorded at once, before its idle limit can
   } as SessionRecord
   let restedMs = 3600_000
   const clock = { now: () => restedMs, monotonic: () => 0 }
-  const use = new SessionUse({ directory, proposer, clock, logger, open: () => [], untracked: null })
+  const use = new SessionUse({ directory, proposer, clock, logger, open: () => [] })
   const propose = vi.spyOn(proposer, 'propose')
   use.used(session)
   expect(propose).not.toHaveBeenCalled()

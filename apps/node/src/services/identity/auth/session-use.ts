@@ -7,7 +7,6 @@ import { wasShownOn } from '../../../state/apply/places.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory, SessionRecord } from '../../../state/directory.ts'
 import { isToken } from '../../../state/session-life.ts'
-import type { UntrackedSessions } from './untracked-sessions.ts'
 
 /** How often the use of sessions is written down, and how exactly: they end after days without any. */
 const writeEveryMs = 10 * 60_000
@@ -24,8 +23,6 @@ export interface SessionUseOptions {
   logger: Logger
   /** Ids of the sessions that have connections now. */
   open: () => Iterable<string>
-  /** Null at an edge node, which gets `usedAt` from the core. */
-  untracked: Pick<UntrackedSessions, 'ids'> | null
 }
 
 /** Remembers which sessions are in use, and on which devices they were shown. */
@@ -73,7 +70,7 @@ export class SessionUse implements Part {
   }
 
   async write(): Promise<void> {
-    const { directory, clock, open, proposer, untracked } = this.#o
+    const { directory, clock, open, proposer } = this.#o
     for (const id of open()) this.#used.add(id)
     const before = clock.now() - exactToMs
     const ids = [...this.#used].filter((id) => {
@@ -85,10 +82,8 @@ export class SessionUse implements Part {
     })
     this.#used = new Set(ids)
     this.#told.clear()
-    // This also starts the idle time of sessions from 0.1.0. A clock that was ahead at the migration makes later ones look so, too.
-    const due = [...new Set([...ids, ...(untracked?.ids() ?? [])])]
-    for (let i = 0; i < due.length; i += maxSessions)
-      await proposer.propose('session.used', systemActor, { ids: due.slice(i, i + maxSessions) })
+    for (let i = 0; i < ids.length; i += maxSessions)
+      await proposer.propose('session.used', systemActor, { ids: ids.slice(i, i + maxSessions) })
     for (const id of ids) this.#used.delete(id)
   }
 

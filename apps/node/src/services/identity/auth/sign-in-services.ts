@@ -18,7 +18,6 @@ import { BrowserFailover } from './failover/browser-failover.ts'
 import { ProofsHere } from './proofs-here.ts'
 import { SessionGuard } from './session-guard.ts'
 import { SessionUse } from './session-use.ts'
-import { UntrackedSessions } from './untracked-sessions.ts'
 
 interface SignInOptions {
   home: Home | null
@@ -36,14 +35,12 @@ export function signInServices(core: Authority, { home, openSessions, isAlive }:
     (thumbprint) => directory.devicesByThumbprint.get(thumbprint)?.id ?? null,
   )
   const security = new SecurityEvents({ proposer, logger, clock })
-  const untracked = home === null ? new UntrackedSessions({ directory, db }) : null
   const use = new SessionUse({
     directory,
     proposer,
     clock,
     logger,
     open: openSessions,
-    untracked,
   })
   const proofs = new ProofsHere(clock)
   const failover =
@@ -61,7 +58,6 @@ export function signInServices(core: Authority, { home, openSessions, isAlive }:
   const sessions = new SessionGuard({
     failover,
     use,
-    untracked,
     proofs,
     directory,
     dpop,

@@ -118,7 +118,7 @@ export class OidcSettings {
     }
   }
 
-  /** A 0.3.0 client drops the settings that it does not know. */
+  /** An option that the draft omits keeps its stored value. */
   #withStoredOptions(draft: OidcConfig): OidcConfig {
     const { config } = oidcSettingOf(this.#o.directory)
     if (config?.issuer !== draft.issuer) return draft

@@ -290,7 +290,7 @@ export class ChannelViews {
 
   /** The other person of a direct channel; oneself in the channel with oneself. */
   private peerOf(channel: ChannelRecord, self: PersonRecord): ChannelState['peer'] {
-    // Never one of the members: an older client would send that person's private messages to the whole group.
+    // Never one of the members: a client that took the group for a pair would send that person's private messages to the whole group.
     if (isDirectGroup(channel)) {
       const names = this.othersIn(channel, self.id).map(({ name }) => name)
       return { id: channel.id, name: names.join(',@'), displayName: this.title(channel, self.id) }
@@ -301,9 +301,7 @@ export class ChannelViews {
 }
 
 const channelFacts = (channel: ChannelRecord, person: PersonRecord): ChannelFacts => {
-  const { id, kind, topic, head } = channel
-  // An edge node that ran 0.2.0 may have stored a name for a group conversation.
-  const name = kind === 'direct' ? null : channel.name
+  const { id, name, topic, head } = channel
   const floor = firstReadable(channel, person.no)
   return { id, name, topic, head, floor, ...factsOf(channel, person) }
 }

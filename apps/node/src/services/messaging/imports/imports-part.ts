@@ -52,7 +52,7 @@ export function importsPart(options: ImportsOptions): Part {
     if (!directory.nodes.has(nodeId)) throw noSuchImport()
     return nodeId
   }
-  /** A node that is down, or runs an older version, has no answer. */
+  /** A node that is down has no answer. */
   const askAll = async <T>(ask: (nodeId: string) => Promise<T>): Promise<T[]> =>
     (await Promise.allSettled([...directory.nodes.keys()].map(ask))).flatMap((answer) =>
       answer.status === 'fulfilled' ? [answer.value] : [],

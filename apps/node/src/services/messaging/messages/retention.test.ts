@@ -4,7 +4,6 @@ import { channelId, personId, TestLog } from '../../../log/log-fixture.ts'
 import { Pages } from '../../../reader/pages.ts'
 import { SearchIndex } from '../../../reader/search-index.ts'
 import { retentionRows } from '../../../state/apply/messages.ts'
-import type { PersonRecord } from '../../../state/directory.ts'
 import { sequenceFault } from '../../../state/machine-fixture.ts'
 import { previewDirectRetention } from '../../operations/settings/retention-preview.ts'
 import { Retention } from './retention.ts'
@@ -180,17 +179,4 @@ test('sessions past their end are swept', async () => {
   await log.look()
   await retention.sweep()
   expect([...log.directory.sessions.keys()]).toEqual([session(2, 0).id])
-})
-
-test('the names of people whom an older version erased are removed without being asked', async () => {
-  const { test, retention } = await facility(null)
-  await using log = test
-  const erased = { ...[...log.directory.people.values()][0], no: 9, status: 'erased' } as PersonRecord
-  const proposed: string[] = []
-  log.proposer.propose = async (name) => proposed.push(name)
-  await retention.scrubErased()
-  expect(proposed).toEqual([])
-  log.directory.people.set('p_9', erased)
-  await retention.scrubErased()
-  expect(proposed).toEqual(['person.scrubErased'])
 })

@@ -8,13 +8,12 @@ import { expiredUndelivered } from '../../../state/apply/set-aside.ts'
 import type { RowReader } from '../../../state/authors.ts'
 import { systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
-import { unscrubbedPeople } from '../../../state/erased.ts'
 import { retentionDaysOf } from '../../../state/facility-settings.ts'
 import { filesKeptFrom } from '../../../state/file-rules.ts'
 import { messageKey } from '../../../state/keys.ts'
 import { lastIssuedTokens } from '../../../state/newest-token.ts'
 import { expiredOrphans } from '../../../state/references/orphans.ts'
-import { UntrackedSessions } from '../../identity/auth/untracked-sessions.ts'
+import { sessionLife } from '../../../state/session-life.ts'
 
 const sweepEveryMs = 60_000
 
@@ -29,7 +28,6 @@ export class Retention {
   private readonly rows: RowReader
   private readonly timeAt: Database.Statement
   private readonly oldestWithFiles: Database.Statement
-  private readonly untracked: UntrackedSessions
   readonly #sweepJob = new Job({
     name: 'retention',
     everyMs: sweepEveryMs,
@@ -43,32 +41,16 @@ export class Retention {
       if (keys.includes('time') || keys.includes('policy')) this.#sweepJob.wake()
     },
   }
-  readonly jobs = [
-    this.#sweepJob,
-    new Job({
-      name: 'erased-names',
-      everyMs: sweepEveryMs,
-      leaderOnly: true,
-      runsAtStart: true,
-      run: () => this.scrubErased(),
-    }),
-  ]
+  readonly jobs = [this.#sweepJob]
 
   constructor(options: { directory: Directory; proposer: Proposer; db: Database.Database }) {
     this.directory = options.directory
     this.proposer = options.proposer
     this.rows = { all: <T>(sql: string) => options.db.prepare(sql).all() as T[] }
-    this.untracked = new UntrackedSessions(options)
     this.timeAt = options.db.prepare(timeAtSql).pluck()
     this.oldestWithFiles = options.db
       .prepare('SELECT at FROM message WHERE key = (SELECT min(key) FROM file_use WHERE key > ? AND key < ?)')
       .pluck()
-  }
-
-  /** Removes the remaining names of people whom an older version erased. */
-  async scrubErased(): Promise<void> {
-    if (unscrubbedPeople(this.directory).length > 0)
-      await this.proposer.propose('person.scrubErased', systemActor, {})
   }
 
   /** Expires what is due in every channel. */
@@ -118,7 +100,7 @@ export class Retention {
     const kept = lastIssuedTokens(this.directory)
     const ids = [...this.directory.sessions.values()]
       .filter((session) => kept.get(session.personId) !== session)
-      .filter((session) => this.untracked.lifeOf(session).expiresAt <= certain)
+      .filter((session) => sessionLife(this.directory, session).expiresAt <= certain)
       .map((session) => session.id)
     if (ids.length > 0)
       await this.proposer.propose('session.sweep', systemActor, { ids: ids.slice(0, retentionRows) })

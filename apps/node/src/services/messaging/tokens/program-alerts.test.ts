@@ -3,7 +3,7 @@ import { Incidents } from '../../../data/incidents.ts'
 import { testValues } from '../../../data/node-values-fixture.ts'
 import { channelId, TestLog } from '../../../log/log-fixture.ts'
 import { startJobs } from '../../../platform/jobs/jobs-fixture.ts'
-import type { Actor } from '../../../state/commands.ts'
+import { systemActor } from '../../../state/commands.ts'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
 import { hashToken } from '../../../trust/tokens.ts'
 import { Retention } from '../messages/retention.ts'
@@ -88,7 +88,7 @@ test('a post that a full disk refuses names its program', async () => {
   expect(await alertsAfter(0)).toEqual(['alert webhook-refused:ups'])
 })
 
-test('built-in programs that an older version suspended are resumed after the update, and stay active', async () => {
+test('suspended built-in programs alert until the repair resumes them, and stay active', async () => {
   using machine = new TestMachine().setUp().populate()
   const [channel, alertSender, alarmSender] = [idOf('c', 3), idOf('p', 8), idOf('p', 9)]
   const rule = {
@@ -109,15 +109,14 @@ test('built-in programs that an older version suspended are resumed after the up
   const openAlerts = async () => {
     const { clock, alerts, runner } = startJobs({})
     const { directory } = machine.machine
-    const proposer = {
-      propose: async (name: string, actor: Actor, payload: unknown) => machine.control(name, payload, actor),
-    }
-    runner.start(programAlertsPart({ directory, proposer, alerts, clock, leads: () => true }).jobs)
+    runner.start(programAlertsPart({ directory, alerts, clock, leads: () => true }).jobs)
     await clock.advance(programCheckMs)
     return alerts.list().map(({ code }) => code)
   }
   machine.db.exec(`UPDATE person SET status = 'suspended' WHERE id IN ('${alertSender}', '${alarmSender}')`)
   machine.restart()
+  expect(await openAlerts()).toEqual(['built-in-program:alerts', 'built-in-program:alarms'])
+  machine.control('person.resumeBuiltIn', {}, systemActor)
   expect(await openAlerts()).toEqual([])
   const outcomes = [
     ...['person.suspend', 'person.eraseAndKeepName'].flatMap((name) =>

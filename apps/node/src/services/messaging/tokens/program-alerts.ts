@@ -1,12 +1,9 @@
 import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Part } from '../../../data/part.ts'
-import type { Proposer } from '../../../log/proposer.ts'
 import { AlertSet, type Alerts, type Finding, utcValue } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { shortList } from '../../../platform/texts.ts'
-import { builtInPrograms } from '../../../state/built-in-programs.ts'
-import { systemActor } from '../../../state/commands.ts'
 import { may } from '../../../state/conversation.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { lastIssuedTokens } from '../../../state/newest-token.ts'
@@ -19,34 +16,20 @@ const namedUses = 5
 
 interface Options {
   directory: Directory
-  proposer: Pick<Proposer, 'propose'>
   alerts: Pick<Alerts, 'raise' | 'clear'>
   clock: Pick<Clock, 'now'>
   leads: () => boolean
 }
 
 /** On the leader, reports programs that cannot work or soon will not, before a message is lost. */
-export function programAlertsPart({ directory, proposer, alerts, clock, leads }: Options): Part {
+export function programAlertsPart({ directory, alerts, clock, leads }: Options): Part {
   const raised = new AlertSet(alerts)
   const check = () => raised.replace(leads() ? findings(directory, clock.now()) : [])
-  const resume = async () => {
-    const isSuspended = builtInPrograms(directory).some(({ status }) => status === 'suspended')
-    if (isSuspended) await proposer.propose('person.resumeBuiltIn', systemActor, {})
-  }
   const job = new Job({ name: 'program-alerts', everyMs: programCheckMs, run: check })
   return {
     name: 'program-alerts',
     committed: { channel: () => job.wake() },
-    jobs: [
-      new Job({
-        name: 'built-in-programs',
-        everyMs: programCheckMs,
-        leaderOnly: true,
-        runsAtStart: true,
-        run: resume,
-      }),
-      job,
-    ],
+    jobs: [job],
   }
 }
 

@@ -14,7 +14,7 @@ export interface SignedIn {
   password: string
   /** Absent: a browser has it in its cookie, and presents it at once. */
   token: string | undefined
-  /** Absent for a local account, and from a core before 0.4.0. */
+  /** Absent for a local account. */
   loginNames?: string[] | undefined
 }
 

@@ -1,4 +1,4 @@
-/** Edits the entries that nodes wrote before 0.5.0, which have only English text. These patterns are frozen. */
+/** Edits a node's entries that have only English text, without ID and values. The patterns match stored entries, so they never change. */
 import { erasedFileName, erasedPersonName } from '../erased.ts'
 
 /** Each matches a name or a list of names in a duty notice, an escalation or a posted alert. */
@@ -22,18 +22,18 @@ export function replaceItems(list: string, items: readonly string[], placeholder
   return padded.slice(2, -2)
 }
 
-export const withoutLegacyNames = (body: string, names: readonly string[]): string =>
+export const withoutPlainNames = (body: string, names: readonly string[]): string =>
   namePatterns.reduce(
     (text, pattern) => text.replace(pattern, (list) => replaceItems(list, names, erasedPersonName)),
     body,
   )
 
 /** Only for an escalation whose original's sender is erased, because the files are that sender's. */
-export const withoutLegacyFiles = (body: string): string =>
+export const withoutPlainFiles = (body: string): string =>
   body.replace(/(?<=^Not included: ).+(?=\. Open #)/m, erasedFileName)
 
-/** A quote ends a line. It begins one, or follows a bullet or the introduction of 0.3.0. */
-export function replaceLegacyQuote(body: string, before: string, after: string): string {
+/** A quote ends a line. It begins one, or follows a bullet or "step N): ". */
+export function replacePlainQuote(body: string, before: string, after: string): string {
   const quote = new RegExp(
     `(?<=^|\\n|• |step \\d+\\): )${before.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&')}(?=\\n|$)`,
     'g',
