@@ -1,6 +1,6 @@
 /** Fields that describe the running node or its current sessions, and so differ after a restart or a restore. */
 const volatile = new Set(['lastSeenAt', 'presence', 'sessions'])
-/** Fields of single procedures that depend on the answering node, its port, its uptime or its background work. */
+/** Fields of single procedures that depend on the time, the answering node, its port, its uptime or its background work. */
 const volatileOf: Record<string, string[]> = {
   'alarms.list': ['actions', 'remainingMs', 'onDuty', 'standby'],
   'alarms.recipients': ['actions', 'remainingMs', 'reachable', 'onDuty', 'standby'],

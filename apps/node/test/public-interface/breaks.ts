@@ -6,4 +6,22 @@ export interface Break {
   changelog: string
 }
 
-export const breaks: readonly Break[] = []
+export const breaks: readonly Break[] = [
+  {
+    pattern:
+      /^(commands pager (add|list) --json|procedures pagers\.add) output \.sites \[\] \.needsUpdate was removed/,
+    changelog: '`sites` no longer have `needsUpdate`',
+  },
+  {
+    pattern: /^commands security report --json .* no longer has the value "unsupported"/,
+    changelog: 'no longer has the node state `unsupported`',
+  },
+  {
+    pattern: /^(frames server|sdk client).* \.last \.source was removed/,
+    changelog: '`last` no longer has the optional field `source`',
+  },
+  {
+    pattern: /^sdk client\/node-key-file writePrivateFile was removed/,
+    changelog: 'Import `writePrivateFile` from `@holdfast/api/client/private-file`',
+  },
+]

@@ -58,3 +58,6 @@ holdfast duty plan "Shift lead" --export > plan.csv && text < plan.csv
 holdfast duty plan "Shift lead" --import plan.csv --dry-run --json
 holdfast duty plan "Shift lead" --import plan.csv --json
 holdfast duty plan "Shift lead" --gaps intended --json
+
+## add a person
+holdfast person add sigrid --display-name "Sigrid Nygård" --role member --password-file pw --json

@@ -189,3 +189,8 @@ duty cycle:
     exit: 0
     output:
       - { name: Shift lead, people: [ ben ], id: <dr_id>, handle: shift-lead, timeZone: UTC, holders: [ { id: <p_id>, name: ben, displayName: Ben } ], canManage: true, channel: { id: <c_id>, name: ops }, source: plan, until: <now+2h>, next: { from: <now+2h>, until: <now+10h>, people: [ { id: <p_id>, name: dora, displayName: Dora } ] }, ringsFirstIn: [ <c_id> ], warnings: [ { kind: unreachable, person: { id: <p_id>, name: ben, displayName: Ben }, from: null } ], canTake: true, canRelease: false }
+add a person:
+  - run: holdfast person add sigrid --display-name "Sigrid Nygård" --role member --password-file pw --json
+    exit: 0
+    output:
+      - { id: <p_id>, name: sigrid, displayName: Sigrid Nygård, role: member, kind: person, isProgram: false, status: active, mustChange: false, factors: [], providers: [], factorResetBy: null, createdAt: <now>, lockedUntil: null, lastSeenAt: <any>, presence: <any> }
