@@ -41,7 +41,7 @@ export function useAccountLanguage(me: (AccountLanguages & { sessionId: string }
       try {
         if (isCurrent()) await api.auth.setLanguage.mutate(change)
       } catch {
-        // The node may be read-only, cut off or of an older version.
+        // The node may be read-only or cut off.
         return
       }
       clearInterval(timer)

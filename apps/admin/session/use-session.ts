@@ -11,7 +11,7 @@ export interface Session extends Caller {
   role: Role
   /** The cluster's other members. */
   others: readonly OtherNode[]
-  /** The session's end, once it is near. Absent at a node before 0.5.0. */
+  /** The session's end, once it is near. */
   endsSoonAt?: number | null
 }
 

@@ -5,7 +5,6 @@ import { useIsAway } from '../components/hooks/use-is-away.ts'
 import { Ringer } from '../features/alarms/ringer/ringer.ts'
 import { RingerContext } from '../features/alarms/ringer/use-ringer.ts'
 import { AlarmStore } from '../features/alarms/store/alarm-store.ts'
-import { listAlarms } from '../features/alarms/store/list-alarms.ts'
 import { storeAnswers, storeOpenAlarms } from '../features/alarms/store/stored-alarms.ts'
 import { unstoredSources } from '../features/alarms/store/unstored-sources.ts'
 import { AlarmsContext } from '../features/alarms/store/use-alarms.ts'
@@ -116,7 +115,7 @@ function Connection({
     const urgent = new UrgentInbox({ client, live: made, personId, storage: browserItems })
     const alarms = new AlarmStore({
       client,
-      list: listAlarms,
+      list: (query) => api.alarms.list.query(query),
       unstoredSources: unstoredSources(key, setUnthrottledTimer),
     })
     const isConnected = () => client.state === 'live'

@@ -71,8 +71,7 @@ export function createPageClient({
       return new (realmFor(url).WebSocket)(url) as unknown as SocketLike
     },
     timing: { clusterIdleMs },
-    // A node before 0.5.0 does not say who is on duty.
-    idleMs: () => (document.hidden && !isOnDuty && liveQueries.isLive ? hiddenIdleMs : undefined),
+    idleMs: () => (document.hidden && !isOnDuty ? hiddenIdleMs : undefined),
     setTimer: setUnthrottledTimer,
     begin: 'now',
     previews: true,

@@ -61,7 +61,7 @@ export function deleteDatabase(name: DatabaseName): Promise<void> {
       request.onerror = resolve
     })
   const ignore = () => {}
-  // A tab of version 0.4.0 delays the deletion until it is closed, so the rows go first.
+  // A tab that does not close its connection delays the deletion, so the rows go first.
   const deletion = transact(name, 'readwrite', (rows) => rows.clear())
     .then(remove, remove)
     .then(ignore, ignore)

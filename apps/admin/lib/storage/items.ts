@@ -7,7 +7,6 @@
 const keptPrefixes = [
   // Settings of the browser, and the hints that were dismissed in it.
   'holdfast-theme',
-  'holdfast-language',
   'holdfast-account-language',
   'holdfast-notices',
   'holdfast-sound',

@@ -5,10 +5,9 @@
  */
 import { decrypt, encrypt, loadKey } from './encryption.ts'
 import { type Items, tabItems } from './items.ts'
+import { plainTabItems, removePlainTabItems } from './upgrade.ts'
 
 const sealedKey = 'holdfast-tab-store'
-/** Version 0.4.0 kept these items as plain text. */
-const plainKeys = ['holdfast-unsent', 'holdfast-unsent-answers']
 
 function toText(bytes: Uint8Array): string {
   let text = ''
@@ -48,10 +47,7 @@ class TabStore implements Items {
   }
 
   async #load(): Promise<void> {
-    for (const key of plainKeys) {
-      const value = tabItems.read(key)
-      if (value !== null) this.#items.set(key, value)
-    }
+    this.#items = new Map(plainTabItems())
     // The key is ready before the first write, which a reload may follow at once.
     this.#key = loadKey()
     this.#key.catch(() => {})
@@ -80,7 +76,7 @@ class TabStore implements Items {
     const plain = new TextEncoder().encode(JSON.stringify([...this.#items]))
     const sealed = await encrypt(key, this.person, plain)
     if (!isWanted()) return
-    if (tabItems.write(sealedKey, toText(sealed))) for (const each of plainKeys) tabItems.write(each, null)
+    if (tabItems.write(sealedKey, toText(sealed))) removePlainTabItems()
   }
 }
 

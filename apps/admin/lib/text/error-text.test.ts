@@ -20,7 +20,7 @@ test('an error is rendered from its ID, whatever its values contain', () => {
     expect(failureOf(each).text).toBe('Stellv. Schichtleiter ist nicht gesperrt.')
 })
 
-test('the error of an older node keeps its English, after a general text', () => {
+test('an error without an ID keeps its English, after a general text', () => {
   expect(failureOf(response({})).text).toBe(
     `The request conflicts with the current state. \u2068(${message})\u2069`,
   )

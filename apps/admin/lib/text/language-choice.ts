@@ -2,7 +2,7 @@
 
 import type { AccountLanguages } from '@holdfast/api/contract/preferences'
 import { browserItems, readJson } from '../storage/items.ts'
-import { asLanguage, browserKey, choiceKey, type Language } from './languages.ts'
+import { asLanguage, choiceKey, type Language } from './languages.ts'
 
 export interface LanguageChoice {
   /** Null: chosen on the sign-in page, for the next user who signs in. */
@@ -20,9 +20,7 @@ export function storedChoice(): LanguageChoice | null {
 
 /** Takes effect when the page is loaded again. @returns false if the browser refuses storage */
 export function storeChoice(choice: LanguageChoice | null): boolean {
-  const isStored = browserItems.write(choiceKey, choice && JSON.stringify(choice))
-  if (isStored && choice?.isUnsaved) browserItems.write(browserKey, null)
-  return isStored
+  return browserItems.write(choiceKey, choice && JSON.stringify(choice))
 }
 
 /** The choice for a session. That of another session is ignored, because it may be another user's. */

@@ -1,14 +1,7 @@
 import { runInNewContext } from 'node:vm'
 import { expect, test } from 'vitest'
 import type { LanguageChoice } from './language-choice.ts'
-import {
-  browserKey,
-  type CatalogueIndex,
-  choiceKey,
-  languageScript,
-  regionalLocale,
-  translations,
-} from './languages.ts'
+import { type CatalogueIndex, choiceKey, languageScript, regionalLocale, translations } from './languages.ts'
 
 const index = Object.fromEntries(
   translations.map((code) => [
@@ -24,12 +17,11 @@ const index = Object.fromEntries(
 
 /** The parts that the inline script loads. An `undefined` stored choice stands for refused storage. */
 function loaded(
-  stored: string | LanguageChoice | null | undefined,
+  stored: LanguageChoice | null | undefined,
   browser: string[],
   pathname: string,
 ): string | null {
-  const items: Record<string, string> =
-    typeof stored === 'string' ? { [browserKey]: stored } : { [choiceKey]: JSON.stringify(stored) }
+  const items: Record<string, string> = { [choiceKey]: JSON.stringify(stored) }
   let written = ''
   runInNewContext(languageScript(index), {
     self: {},
@@ -49,11 +41,11 @@ test.each([
   [null, ['en-US', 'de'], '/login', null],
   [null, ['ja', 'fr-CA'], '/messages', 'fr'],
   [null, ['ja'], '/messages', null],
-  ['ar', ['de'], '/login/', 'ar'],
-  ['ar', ['de'], '/account', 'ar'],
-  ['ar', ['de'], '/people', null],
-  ['en', ['de'], '/login', null],
-  ['constructor', ['es'], '/login', 'es'],
+  [{ session: null, language: 'ar' } as const, ['de'], '/login/', 'ar'],
+  [{ session: null, language: 'ar' } as const, ['de'], '/account', 'ar'],
+  [{ session: null, language: 'ar' } as const, ['de'], '/people', null],
+  [{ session: null, language: 'en' } as const, ['de'], '/login', null],
+  [{ session: null, language: 'constructor' as 'en' }, ['es'], '/login', 'es'],
   [undefined, ['es-419'], '/login', 'es'],
 ])('the choice %j in a browser for %j loads at %s: %s', (stored, browser, path, expected) =>
   expect(loaded(stored, browser, path)).toBe(expected),
@@ -63,9 +55,9 @@ test.each([
   ['de', ['en-US', 'de-CH'], 'de-CH'],
   ['de', ['en-US'], 'de'],
   ['es', ['es-419'], 'es-419'],
-  ['en', ['en-US@posix'], 'en-US'],
-  ['en', ['fr-FR'], 'en-GB'],
-  ['ar', ['arn-CL'], 'ar'],
+  [{ session: null, language: 'en' } as const, ['en-US@posix'], 'en-US'],
+  [{ session: null, language: 'en' } as const, ['fr-FR'], 'en-GB'],
+  [{ session: null, language: 'ar' } as const, ['arn-CL'], 'ar'],
 ] as const)('%s in a browser for %j is formatted as %s', (language, browser, expected) =>
   expect(regionalLocale(language, browser)).toBe(expected),
 )

@@ -51,8 +51,6 @@ declare global {
   var holdfastParts: { console?: Omit<Catalogue, 'language'>; node?: Messages } | undefined
 }
 
-/** A language that version 0.3.0 stored for the whole browser. It counts as the browser's language until the dialog is saved. */
-export const browserKey = 'holdfast-language'
 /** See language-choice.ts. */
 export const choiceKey = 'holdfast-account-language'
 /** These pages do not use the previous user's language. */
@@ -63,10 +61,10 @@ export const signedOutPaths = /^\/(login|setup)\/?$/
  * `document.write` blocks the parser, so the catalogue is there before any module evaluates its messages.
  */
 export const languageScript = (index: CatalogueIndex): string =>
-  `(()=>{let stored,choice;try{stored=${readItemScript(browserKey)};choice=JSON.parse(${readItemScript(choiceKey)})}catch{}
+  `(()=>{let choice;try{choice=JSON.parse(${readItemScript(choiceKey)})}catch{}
 const index=${JSON.stringify(index)},path=location.pathname,
 first=(...tags)=>tags.map(tag=>String(tag).split('-')[0].toLowerCase()).find(code=>code==='en'||Object.hasOwn(index,code))??'en',
-browser=first(stored,...navigator.languages),preferred=choice?.session&&${signedOutPaths}.test(path)?browser:first(choice?.language,browser),parts=index[preferred]
+browser=first(...navigator.languages),preferred=choice?.session&&${signedOutPaths}.test(path)?browser:first(choice?.language,browser),parts=index[preferred]
 self.holdfastLanguages={preferred,browser,index}
 if(parts)for(const src of ${chatPaths}.test(path)?[parts.src]:parts.console?[parts.src,parts.console,parts.node]:[])document.write('\\x3cscript src="'+src+'">\\x3c/script>')})()`
 

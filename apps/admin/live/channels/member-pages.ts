@@ -5,7 +5,7 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useSettled } from '../../components/hooks/use-settled.ts'
 import { trpc } from '../../lib/api.ts'
 
-/** The input of `channels.get`. A core before 0.4.0 ignores the limit, so the UI never asks it for pages. */
+/** The input of `channels.get` and `channels.membership`. */
 export const detailInput = (id: string) => ({ id, maxMembers: limits.listRows })
 
 /** Whether `members` has only the user and the managers. */

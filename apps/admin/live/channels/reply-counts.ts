@@ -16,10 +16,6 @@ export const isThreadOnly = ({ kind, data }: Pick<Queue[number], 'kind' | 'data'
 export const isQueuedInThread = (message: Queue[number]): boolean =>
   isThreadOnly(message) && message.queued === undefined
 
-/** A summary from before 0.5.0 does not tell the replies apart. All of them count then, so that no thread loses its link. */
-export const threadOnlyCount = (summary: ThreadSummary | null | undefined): ReplyCount | undefined =>
-  (summary?.threadOnly === undefined ? summary : summary.threadOnly) ?? undefined
-
 interface WindowThreads {
   /** The root's sequence, by message. For a root outside the window, it is the oldest target that the window names. */
   rootOf: Map<number, number>
@@ -54,7 +50,7 @@ export function storedSummary(
   isAtHead: boolean,
 ): ReplyCount | undefined {
   const hasGaps = (entries.at(-1)?.seq ?? 0) - (entries[0]?.seq ?? 0) >= entries.length
-  const counted = isAtHead && !hasGaps ? undefined : threadOnlyCount(root.thread)
+  const counted = isAtHead && !hasGaps ? undefined : (root.thread?.threadOnly ?? undefined)
   const later = (windowThreads(entries).replies.get(root.seq) ?? []).filter(
     (reply) => reply.seq > (counted?.lastSeq ?? 0) && reply.deleted !== true && isThreadOnly(reply),
   )
@@ -94,7 +90,7 @@ export function withoutChangedReply(entries: readonly Entry[], change: Entry): r
   if (!reply || !isThreadOnly(reply) || reply.deleted || (reply.revision ?? 0) >= change.seq) return entries
   const rootSeq = windowThreads(entries).rootOf.get(reply.seq)
   return entries.map((root) => {
-    const counted = root.seq === rootSeq ? threadOnlyCount(root.thread) : undefined
+    const counted = root.seq === rootSeq ? root.thread?.threadOnly : undefined
     if (!root.thread || !counted || reply.seq > counted.lastSeq) return root
     return { ...root, thread: { ...root.thread, threadOnly: { ...counted, replies: counted.replies - 1 } } }
   })

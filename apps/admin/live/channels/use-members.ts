@@ -1,11 +1,8 @@
 'use client'
-import type { ChannelMembership } from '@holdfast/api/contract/channels'
 import { limits } from '@holdfast/api/contract/limits'
 import { useQuery } from '@tanstack/react-query'
 import { useMemo } from 'react'
-import { api, trpc } from '../../lib/api.ts'
-import { failureOf } from '../../lib/errors.ts'
-import { useSession } from '../../session/use-session.ts'
+import { trpc } from '../../lib/api.ts'
 import { useLive } from '../use-messaging.tsx'
 import { detailInput, isPaged } from './member-pages.ts'
 import type { ChannelMarks, MemberMark } from './receipts.ts'
@@ -13,26 +10,9 @@ import type { ChannelMarks, MemberMark } from './receipts.ts'
 /** The receipts of the user's own messages arrive as frames. Those of others' urgent messages can wait. */
 const marksDelayMs = 30_000
 
-async function loadMembership(
-  input: ReturnType<typeof detailInput>,
-  personId: string,
-): Promise<ChannelMembership> {
-  try {
-    return await api.channels.membership.query(input)
-  } catch (error) {
-    if (failureOf(error).code !== 'not-found') throw error
-    // The node, or an edge node's core, may be older than 0.5.0.
-    const detail = await api.channels.get.query(input)
-    return { ...detail, myRole: detail.members.find(({ id }) => id === personId)?.role }
-  }
-}
-
 /** A channel's details and members. */
 export function useMembers(channel: string) {
-  const { personId } = useSession()
-  const input = detailInput(channel)
-  const queryKey = trpc.channels.membership.queryKey(input)
-  const { data, error, refetch } = useQuery({ queryKey, queryFn: () => loadMembership(input, personId) })
+  const { data, error, refetch } = useQuery(trpc.channels.membership.queryOptions(detailInput(channel)))
   return { detail: data, error, refetch }
 }
 

@@ -16,13 +16,13 @@ import { clockOffsetMs } from '../../lib/clock.ts'
 import { deleteDatabase } from '../../lib/storage/databases.ts'
 import { browserItems } from '../../lib/storage/items.ts'
 import { wipePictures } from '../../lib/storage/picture-cache.ts'
+import { unrecordedOwner } from '../../lib/storage/upgrade.ts'
 import { setStorageOwner, storageOwner, wipeStorage } from '../../lib/storage/wipe.ts'
 import { noteWrite, removeHistory, setStoreEnabled } from './message-store.ts'
 import { type OutboxContents, readOutbox } from './stored-outbox.ts'
 import { mayStore, type StoredSession, sessionKey, storedSession } from './stored-session.ts'
 
-/** `signedInAt` is absent in the response of a node before version 0.4.0. */
-type Me = Caller & { storeUntil?: number | null; signedInAt?: number | null }
+type Me = Caller & { storeUntil: number | null; signedInAt: number | null }
 
 /** The outbox as it was when policy forbade storage, until the tab has taken it over. */
 let evicted: { person: string; contents: Promise<OutboxContents> } | null = null
@@ -53,14 +53,13 @@ function expire(stored: StoredSession): void {
 }
 
 export function onSignIn(person: string): void {
-  // Version 0.4.0 recorded no owner.
-  if ((storageOwner() ?? storedSession()?.person ?? person) !== person) void removeEverything()
+  if ((storageOwner() ?? unrecordedOwner() ?? person) !== person) void removeEverything()
   setStorageOwner(person)
 }
 
 /** The node has confirmed the session. */
 export function onSessionConfirmed(me: Me): void {
-  const { personId: person, storeUntil = null, signedInAt = null } = me
+  const { personId: person, storeUntil, signedInAt } = me
   onSignIn(person)
   const stored = storedSession()
   if (me.deviceMissing || !allowed('frame.sync', me.accountRole ?? me.role)) removeStoredMessages()

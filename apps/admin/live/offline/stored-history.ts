@@ -10,6 +10,7 @@ import type { NamedProfile } from '@holdfast/api/contract/profiles'
 import type { QueryKey } from '@tanstack/react-query'
 import { queryClient, trpc } from '../../lib/api.ts'
 import { paths } from '../../lib/paths.ts'
+import { isCurrentHistory } from '../../lib/storage/upgrade.ts'
 import { type Conversation, receive, showPage } from '../channels/conversation.ts'
 import type { LiveState } from '../live-state.ts'
 import type { Messaging } from '../messaging.ts'
@@ -40,8 +41,7 @@ export interface History {
   /** Most recent first. */
   opened: string[]
   queries: StoredQuery[]
-  /** Absent in a store that was written before 0.5.0. */
-  people?: NamedProfile[]
+  people: NamedProfile[]
 }
 
 const templatesKey = trpc.alarmPolicy.templates.queryKey()
@@ -49,7 +49,9 @@ const templatesKey = trpc.alarmPolicy.templates.queryKey()
 const storedQueryKeys = [templatesKey, trpc.devices.mine.queryKey(), trpc.setup.state.queryKey()]
 
 export async function readHistory(person: string): Promise<History | null> {
-  return mayStore(person) ? ((await readRows<History>(person, 'history'))?.[0] ?? null) : null
+  return mayStore(person)
+    ? ((await readRows<History>(person, 'history'))?.find(isCurrentHistory) ?? null)
+    : null
 }
 
 /** The `dataUpdatedAt` of restored query results, by which they are recognized. */
@@ -96,7 +98,7 @@ export class StoredHistory {
     this.#conversations = new Map(history?.conversations)
     this.#opened = history?.opened ?? []
     this.#queries = history?.queries ?? []
-    people.restore(history?.people ?? namesInQueries(this.#queries))
+    people.restore(history?.people ?? [])
     messaging.storedConversation = (channel) => this.#conversations.get(channel)
     const show = () => {
       if (history !== null) messaging.showStored(history.me, history.channels)
@@ -225,6 +227,3 @@ export class StoredHistory {
     void writeRows(this.#person, 'history', [['recent', history]])
   }
 }
-
-const namesInQueries = (queries: readonly StoredQuery[]): NamedProfile[] =>
-  (queries.find(({ key }) => key.at(-1) === 'directory')?.data as NamedProfile[] | undefined) ?? []

@@ -14,7 +14,7 @@ export interface StoredSession {
   me: Caller | null
   /** The session's expiry, in ms since 1970 by this computer's clock. */
   until: number
-  /** The session's creation and last confirmation, by the node's clock. Absent before version 0.4.0. */
+  /** The session's creation and last confirmation, by the node's clock. Absent if the creation is unknown. */
   times?: { createdAt: number; usedAt: number }
 }
 

@@ -13,7 +13,7 @@ const storageKey = 'holdfast-unsent'
 interface Kept {
   person: string
   drafts: Record<string, string>
-  /** By the keys of `drafts`. Absent in the data of version 0.3.0. */
+  /** By the keys of `drafts`. */
   urgencies?: Record<string, Urgency | undefined>
   alsoToChannel?: Record<string, true | undefined>
   replies?: Record<string, SavedDraft['reply']>

@@ -1,23 +1,12 @@
 'use client'
-import type { NamedProfile, ProfilesGet } from '@holdfast/api/contract/profiles'
+import type { NamedProfile } from '@holdfast/api/contract/profiles'
 import { QueryObserver } from '@tanstack/react-query'
 import { useEffect, useSyncExternalStore } from 'react'
-import { api, queryClient, trpc } from '../../lib/api.ts'
-import { failureOf } from '../../lib/errors.ts'
+import { queryClient, trpc } from '../../lib/api.ts'
 import { PeopleStore } from './people-store.ts'
 
-async function load(query: ProfilesGet): Promise<NamedProfile[]> {
-  try {
-    return await api.profiles.get.query(query)
-  } catch (error) {
-    if (!['not-found', 'forbidden'].includes(failureOf(error).code)) throw error
-    // After a failover, the node may be older than 0.5.0.
-    return api.people.names.query({ ids: query.ids ?? [] })
-  }
-}
-
 export const people = new PeopleStore((query, onData) => {
-  const options = { queryKey: trpc.profiles.get.queryKey(query), queryFn: () => load(query), staleTime: 0 }
+  const options = trpc.profiles.get.queryOptions(query, { staleTime: 0 })
   return new QueryObserver(queryClient, options).subscribe(({ data, isError }) => {
     // Other people must not wait for the authors of a channel that has failed.
     const result = data ?? (isError && query.ids === undefined ? [] : undefined)

@@ -8,6 +8,7 @@ import { transact } from '../../lib/storage/databases.ts'
 import { decrypt, encrypt, loadKey } from '../../lib/storage/encryption.ts'
 import { type Items, readJson, tabItems } from '../../lib/storage/items.ts'
 import { openTabStore } from '../../lib/storage/tab-store.ts'
+import { formerUploads } from '../../lib/storage/upgrade.ts'
 import { mayStore } from '../offline/stored-session.ts'
 import type { FileUpload } from './file-upload.ts'
 
@@ -22,8 +23,7 @@ const lockPrefix = 'holdfast-uploads '
 const keptBytes = 1024 ** 3
 const chunkBytes = 4 * 1024 ** 2
 
-/** Version 0.4.0 stored a description as `facts`, and a Blob as `content`. */
-type RowKey = [tab: string, upload: number, part: 'facts' | 'content' | number]
+type RowKey = [tab: string, upload: number, offset: number]
 
 const read = <Row>(key: RowKey) => transact<Row | undefined>('uploads', 'readonly', (rows) => rows.get(key))
 
@@ -58,20 +58,19 @@ export class UploadShelf {
 
   async load(): Promise<KeptUpload[]> {
     const described = readJson<Descriptions>(await this.#tabStore, storageKey) ?? {}
-    const previous = await this.#removeClosed()
-      .then(() => this.#previousDescriptions())
-      .catch(() => [])
+    const former = await this.#removeClosed()
+      .then(() => formerUploads<KeptUpload>(this.#tab))
+      .catch(() => ({ descriptions: [], contents: [] }))
+    for (const [key, content] of former.contents) this.#contents.set(key, content)
     return [
-      ...previous.filter(({ key }) => !(key in described)),
+      ...former.descriptions.filter(({ key }) => !(key in described)),
       ...Object.values(described).filter((each) => each !== undefined),
     ]
   }
 
   /** @returns null if the browser does not have all of it */
   async content(upload: ContentDetails): Promise<Blob | null> {
-    const { key } = upload
-    const known = this.#contents.get(key) ?? (await read<Blob>([this.#tab, key, 'content']))
-    return known ?? (await this.#readChunks(upload))
+    return this.#contents.get(upload.key) ?? (await this.#readChunks(upload))
   }
 
   keep(upload: KeptUpload, content?: Blob): void {
@@ -116,12 +115,6 @@ export class UploadShelf {
       parts.push(new Blob([plain]))
     }
     return new Blob(parts, { type })
-  }
-
-  async #previousDescriptions(): Promise<KeptUpload[]> {
-    const keys = await transact('uploads', 'readonly', (rows) => rows.getAllKeys(below(this.#tab)))
-    const descriptions = (keys as RowKey[]).filter(([, , part]) => part === 'facts')
-    return (await Promise.all(descriptions.map(read<KeptUpload>))).filter((each) => each !== undefined)
   }
 
   async #removeClosed(): Promise<void> {

@@ -6,8 +6,8 @@ const find = (parent: Command | undefined, name: string) =>
   parent?.commands.find((command) => command.name() === name)
 
 test.each([
-  { args: ['edge', 'link', 'pier', '--speed', '64'], path: ['edge', 'line'], options: { speed: 64 } },
-  { args: ['undelivered', '--post'], path: ['set-aside'], options: { post: true } },
+  { args: ['edge', 'line', 'pier', '--speed', '64'], path: ['edge', 'link'], options: { speed: 64 } },
+  { args: ['set-aside', '--post'], path: ['undelivered'], options: { post: true } },
 ])('the alias in $args runs the command $path', async ({ args, path, options }) => {
   const program = await buildProgram(args)
   const calls: unknown[] = []
@@ -16,4 +16,6 @@ test.each([
   command?.action(() => void calls.push(command?.opts()))
   await program.parseAsync(args, { from: 'user' })
   expect(calls).toMatchObject([options])
+  for (const each of [command, command?.parent])
+    expect(each?.helpInformation()).not.toContain(`|${command?.alias()}`)
 })

@@ -1,4 +1,4 @@
-import { Command } from 'commander'
+import { Command, Help, type HelpConfiguration } from 'commander'
 import { version } from '../platform/version.ts'
 import { type Subcommand, subcommands } from './registry.ts'
 
@@ -49,7 +49,16 @@ function sentence(text: string): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`
 }
 
+/** An alias is a former name that scripts may still use, so the help leaves it out. */
+const withoutAlias = (text: string, command: Command): string => text.replace(`|${command.alias()}`, '')
+
+const helpWithoutAliases: HelpConfiguration = {
+  subcommandTerm: (command) => withoutAlias(new Help().subcommandTerm(command), command),
+  commandUsage: (command) => withoutAlias(new Help().commandUsage(command), command),
+}
+
 function throwing(command: Command): Command {
+  command.configureHelp({ ...command.configureHelp(), ...helpWithoutAliases })
   command.exitOverride()
   // One line, as every other failure; a suggestion stands behind the reason.
   command.configureOutput({

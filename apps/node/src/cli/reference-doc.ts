@@ -37,12 +37,12 @@ export async function renderReference(): Promise<string> {
 
 function section(command: Command, parent: string, level: number): string {
   const path = `${parent} ${command.name()}`
-  const aliases = command.aliases().map((alias) => `\nAlias: \`${parent} ${alias}\`\n`)
-  const heading = `${'#'.repeat(level)} ${path}\n\n${sentence(command.description())}\n${aliases.join('')}`
+  const heading = `${'#'.repeat(level)} ${path}\n\n${sentence(command.description())}\n`
   if (command.commands.length > 0)
     return `${heading}\n${command.commands.map((child) => section(child, path, level + 1)).join('\n')}`
   const usage = `\`\`\`\n${path} ${command.usage()}\n\`\`\`\n`
-  const rows = [...command.registeredArguments.map(argumentRow), ...command.options.map(optionRow)]
+  const options = command.options.filter((option) => !option.hidden)
+  const rows = [...command.registeredArguments.map(argumentRow), ...options.map(optionRow)]
   const table =
     rows.length === 0 ? '' : `\n| Argument or option | Description |\n|---|---|\n${rows.join('\n')}\n`
   return `${heading}\n${usage}${table}${remarks(command)}`

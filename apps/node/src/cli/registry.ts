@@ -130,9 +130,9 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     summary: 'list the reactions to a message',
     load: async () => (await import('./messages/react.ts')).reactionsCommand(),
   },
-  'set-aside': {
+  undelivered: {
     summary: 'list, resend or discard your undelivered messages',
-    aliases: ['undelivered'],
+    aliases: ['set-aside'],
     load: async () => (await import('./messages/set-aside.ts')).setAsideCommand(),
   },
   search: {

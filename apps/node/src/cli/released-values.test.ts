@@ -1,4 +1,4 @@
-/** Every text that a parser of 0.4.0 accepted keeps its value. The parsers of earlier releases accepted no other texts. */
+/** The commands accept every text that these simple parsers accept, with the same value, because scripts rely on that. */
 import { parseDate, parseTime, startOfDate } from '@holdfast/api/contract/date-text'
 import { readCount } from '@holdfast/api/contract/duration'
 import fc from 'fast-check'

@@ -1,4 +1,4 @@
-/** Names that 0.1.0 stored without Unicode normalisation. */
+/** Names that are stored without Unicode normalisation. */
 import type { Api } from '@holdfast/api/client/api'
 import { reference } from '@holdfast/api/contract/calls'
 import type { ChannelState } from '@holdfast/api/contract/frames'

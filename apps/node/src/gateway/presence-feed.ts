@@ -15,7 +15,7 @@ const burstMs = 500
 const retryMs = 100
 /**
  * Changes go to the watchers in rounds, a group at each step, so that thousands of writes do not delay messages. A round is
- * shorter than the idle time of a chat before 0.5.0, 2 s: a heartbeat would cost more than the frame that makes it unnecessary.
+ * shorter than a client's shortest idle time: a heartbeat would cost more than the frame that makes it unnecessary.
  * Steps are not time-sliced, because a busy node would fall behind, and the heartbeats would make it busier.
  */
 const round = { maxMs: 1600, stepMs: 20, minGroup: 25, maxGroup: 200 } as const
@@ -23,8 +23,8 @@ const round = { maxMs: 1600, stepMs: 20, minGroup: 25, maxGroup: 200 } as const
 type People = Extract<ServerFrame, { t: 'presence' }>['people']
 
 /**
- * A TLS socket keeps a buffer as large as its largest write, so lists leave in frames of about 12 KB, one after the other. Clients that
- * get devices may be of an earlier release, and expect everybody in 1 frame.
+ * A TLS socket keeps a buffer as large as its largest write, so lists leave in frames of about 12 KB, one after the other. The protocol
+ * promises everybody in 1 frame to clients that get devices.
  */
 export const peoplePerFrame = 128
 

@@ -12,7 +12,7 @@ const figureColumns = [
 ] as const satisfies (keyof AlarmFigures)[]
 
 const priorities = ['urgent', 'high', 'normal'] as const
-/** They follow the columns of 0.4.0. Only the total has the last 3. */
+/** They come last, because spreadsheets refer to columns by position. Only the total has the last 3. */
 const laterColumns = [
   ...priorities.map((priority) => `${priority}Share`),
   'floods',
@@ -27,9 +27,9 @@ export function alarmReportCsv(report: AlarmReport): string {
     ...figureColumns.map((column) => figures[column]),
     timeZone,
     partial,
-    ...priorities.map((priority) => figures.priorities?.[priority].share ?? null),
-    ...[floods?.count, floods?.alarms, longStanding?.count].map((count) =>
-      figures === total ? (count ?? null) : null,
+    ...priorities.map((priority) => figures.priorities[priority].share),
+    ...[floods.count, floods.alarms, longStanding.count].map((count) =>
+      figures === total ? count : null,
     ),
   ]
   return csvLines([

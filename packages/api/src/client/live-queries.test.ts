@@ -71,16 +71,6 @@ test('a query waits for an expected connection, and uses HTTP if that fails or i
   expect(sent.at(-1)).toMatchObject({ path: 'b' })
 })
 
-test('a node before 0.5.0 gets no new frames', async () => {
-  const { live, sent, fetches, show, enter } = page({ queries: false })
-  live.setHidden(true)
-  await enter('syncing')
-  show('a')
-  void live.query('a', undefined)
-  await settled()
-  expect([sent, fetches.length, live.isLive]).toEqual([[], 1, false])
-})
-
 test('a slow HTTP response does not replace a newer result', async () => {
   const { fetches, shown, show, enter, answer } = page()
   await enter('syncing')

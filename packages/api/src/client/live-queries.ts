@@ -81,8 +81,8 @@ export class LiveQueries {
   /** Uses this client whenever it is connected. @returns the function that ends this */
   attach(client: Socket): () => void {
     const follow = (state: ConnectionState) => {
-      if (state === 'syncing' && client.hello?.queries) this.#connected(client)
-      else if (state === 'syncing' || !isConnected(state)) this.#disconnected()
+      if (state === 'syncing') this.#connected(client)
+      else if (!isConnected(state)) this.#disconnected()
       // This attempt to connect has ended, whatever its outcome.
       if (state !== 'idle' && state !== 'connecting') this.#stopExpecting()
     }

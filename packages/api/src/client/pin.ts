@@ -6,7 +6,7 @@ import { createMessageIds } from './message-id.ts'
 import { type MessageRef, targetFields } from './queued.ts'
 
 export interface PinOptions {
-  /** Calls `messages.pin`, for nodes before 0.3.0. */
+  /** Calls `messages.pin`, which also unpins a message that no longer exists. */
   fallback: (pin: MessagePin) => Promise<unknown>
   signal?: AbortSignal
   /** Called if the core refuses the operation after it was queued. */
@@ -14,7 +14,7 @@ export interface PinOptions {
 }
 
 /**
- * Pins or unpins a message on a node of any version.
+ * Pins or unpins a message.
  * @returns the queued operation; null: it was applied
  * @throws HoldfastError
  */
@@ -24,18 +24,15 @@ export async function setPinned(
   { fallback, signal, onRefused }: PinOptions,
 ): Promise<Waiting | null> {
   const target = targetFields(message)
-  // Older nodes close the connection on a frame that they do not know.
-  if (!/^0\.[12]\./.test(client.node.version ?? ''))
-    try {
-      const submit = (id: string) =>
-        client.perform({ t: 'pin', channel, ...target, pinned }, { id, ...(signal && { signal }) })
-      const done = await handOver(client, createMessageIds()(), submit, onRefused)
-      return 'pending' in done ? done : null
-    } catch (error) {
-      // Unlike the frame, the call works while another core node is older, and unpins a message that no longer exists.
-      const mayCall = error instanceof HoldfastError && ['conflict', 'not-found'].includes(error.code)
-      if (!mayCall || target.queued !== undefined || signal?.aborted) throw error
-    }
+  try {
+    const submit = (id: string) =>
+      client.perform({ t: 'pin', channel, ...target, pinned }, { id, ...(signal && { signal }) })
+    const done = await handOver(client, createMessageIds()(), submit, onRefused)
+    return 'pending' in done ? done : null
+  } catch (error) {
+    const mayCall = error instanceof HoldfastError && error.code === 'not-found'
+    if (!mayCall || target.queued !== undefined || signal?.aborted) throw error
+  }
   await fallback({ channel, seq: target.seq, pinned })
   return null
 }

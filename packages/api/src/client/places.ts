@@ -66,7 +66,7 @@ export class Places {
     this.#hasBegun = true
   }
 
-  /** Takes the branch from the node. Older nodes do not name one. */
+  /** Takes the branch from the node. */
   take({ branch, channels, whole: isWhole }: BranchOf): OtherBranch | null {
     const previous = this.#branch
     if (branch === undefined || branch === previous) return null

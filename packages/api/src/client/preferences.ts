@@ -1,4 +1,3 @@
-import { HoldfastError } from '../contract/errors.ts'
 import type { PreferenceChange } from '../contract/preferences.ts'
 import type { Client } from './client.ts'
 import { handOver, type Waiting } from './hand-over.ts'
@@ -21,9 +20,6 @@ export async function setPreferences(
   change: PreferenceChange,
   { signal, onRefused }: PreferenceOptions = {},
 ): Promise<Waiting | null> {
-  // Older nodes close the connection on a frame that they do not know.
-  if (/^0\.[12]\./.test(client.node.version ?? ''))
-    throw new HoldfastError('conflict', 'This feature needs version 0.3.0. Update the node first.')
   const submit = (id: string) =>
     client.perform({ t: 'prefer', channel, ...change }, { id, ...(signal && { signal }) })
   const done = await handOver(client, createMessageIds()(), submit, onRefused)

@@ -46,9 +46,9 @@ export async function writtenDigest({ t, channel, id, ...said }: Submission): Pr
     ...data
   } = said as { [field: string]: unknown }
   const { from, id: queuedId } = (queued ?? {}) as { from?: string; id?: string }
-  // An older node drops the optional data of a message or an edit, and the signature must still be valid.
+  // The protocol leaves the optional data of a message or an edit out of the digest.
   const signedData = t === 'send' || t === 'edit' ? {} : data
-  // Fields that came after 0.2.0 follow by name, so that the digest of an entry without them stays the same.
+  // All other fields follow by name, so that an absent one does not change the digest.
   const later = Object.entries({ ...signedData, queued: queued && [from, queuedId] })
     .filter(([, value]) => value !== undefined)
     .sort(([a], [b]) => (a < b ? -1 : 1))

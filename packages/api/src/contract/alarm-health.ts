@@ -30,8 +30,8 @@ export interface ChannelReach {
 export interface AlarmHealthView {
   /** Open alarms, without their escalations. */
   open: number
-  /** The channels' faults that are acknowledged and still active. Absent before 0.5.0. */
-  taken?: number
+  /** The channels' faults that are acknowledged and still active. */
+  taken: number
   /** Oldest first. */
   overdue: { total: number; rows: OverdueAlarm[] }
   /** People in alarm channels or escalation steps. */

@@ -33,8 +33,8 @@ export interface AlarmFigures {
   ackMedianMs: number | null
   /** Its 90th percentile, interpolated like `PERCENTILE` in a spreadsheet. */
   ackP90Ms: number | null
-  /** By the highest priority that an alarm has had. `share` is from 0 to 1, or null without alarms. Absent before 0.5.0. */
-  priorities?: Record<'urgent' | 'high' | 'normal', { alarms: number; share: number | null }>
+  /** By the highest priority that an alarm has had. `share` is from 0 to 1, or null without alarms. */
+  priorities: Record<'urgent' | 'high' | 'normal', { alarms: number; share: number | null }>
 }
 
 /** Overlapping windows with too many alarms are 1 flood. Alarms that began during a silence do not count. */
@@ -87,8 +87,8 @@ export interface AlarmReport {
   days: AlarmDay[]
   /** The 10 sources with the most alarms, in descending order. */
   sources: AlarmSourceFigures[]
-  /** `alarms` counts those in all floods, and `largest` lists 10 floods. Absent before 0.5.0. */
-  floods?: { count: number; alarms: number; largest: AlarmFlood[] }
-  /** The faults of the period that were active for over 24 hours, also if they began before it. Absent before 0.5.0. */
-  longStanding?: { count: number; longest: LongStandingFault[] }
+  /** `alarms` counts those in all floods, and `largest` lists 10 floods. */
+  floods: { count: number; alarms: number; largest: AlarmFlood[] }
+  /** The faults of the period that were active for over 24 hours, also if they began before it. */
+  longStanding: { count: number; longest: LongStandingFault[] }
 }

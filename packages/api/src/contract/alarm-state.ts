@@ -27,20 +27,12 @@ export const alarmId = ({ from, id }: Pick<AlarmRef, 'from' | 'id'>): string => 
 export type CloseReason = 'acknowledged' | 'all-clear' | 'cancelled' | 'expired'
 
 /**
- * The states of ISA-18.2. `taken`: acknowledged, and still active. `cleared`: over, but nobody has acknowledged it. An alarm that
- * 0.4.0 closed is never `cleared`.
+ * The states of ISA-18.2. `taken`: acknowledged, and still active. `cleared`: over, but nobody has acknowledged it.
  */
 export type AlarmState = 'ringing' | 'taken' | 'cleared' | 'ended'
 
 /** Whether an alarm in this state waits for an acknowledgement. */
 export const isUnacknowledged = (state: AlarmState): boolean => state === 'ringing' || state === 'cleared'
-
-/** The state of a view, also of one from a node before 0.5.0. */
-export const stateOfView = ({
-  state,
-  closed,
-}: Pick<AlarmView, 'closed'> & { state?: AlarmState }): AlarmState =>
-  state ?? (closed === null ? 'ringing' : 'ended')
 
 /** A report of a source that repeats rings again this long after the acknowledgement, unless its rule has another time. */
 export const defaultRingAgainMs = 3_600_000
@@ -66,21 +58,6 @@ export type AlarmAction =
   | 'remind'
   | 'cancel'
 
-/** The actions of a view, also of one from a node before 0.5.0. */
-export function actionsOfView(view: AlarmView): AlarmAction[] {
-  if (view.actions !== undefined) return view.actions
-  const { mine, closed, ack, revision, canClear, canManage, clearedAt } = view
-  const isAnswerable = closed === null || (closed.reason === 'acknowledged' && clearedAt === undefined)
-  const offers: Partial<Record<AlarmAction, boolean | undefined>> = {
-    acknowledge: mine === 'waiting' && isUnacknowledged(stateOfView(view)),
-    help: mine !== null && isAnswerable && ack.from === 'all' && revision !== undefined,
-    clear: canClear,
-    remind: canManage && closed === null,
-    cancel: canManage && closed === null,
-  }
-  return (Object.keys(offers) as AlarmAction[]).filter((action) => offers[action])
-}
-
 export interface AlarmActor {
   /** The person's ID. */
   person: string
@@ -104,8 +81,8 @@ export interface AlarmView extends AlarmRef {
   /** Those of `text` and `earlierTexts` that a node wrote, as IDs with values. */
   nodeTexts?: NodeText[]
   state: AlarmState
-  /** The actions that the user may take now. Absent from a node before 0.5.0, so read it with `actionsOfView`. */
-  actions?: AlarmAction[]
+  /** The actions that the user may take now. */
+  actions: AlarmAction[]
   /** The current revision asks again because this person handed the alarm back. It is also `reopened`. */
   handedBackBy?: AlarmActor
   /** The person who last escalated the alarm before a step was due. */
@@ -122,11 +99,8 @@ export interface AlarmView extends AlarmRef {
   unstored?: true
   /** The `key` of the `silence` operation that shelves it; absent if the user may not shelve it. */
   shelveKey?: string
-  /**
-   * Client ID of the message or edit that last asked for acknowledgement. Pass it as `shown` to `acknowledge`. Absent while a core
-   * node is older than 0.4.0.
-   */
-  revision?: string
+  /** Client ID of the message or edit that last asked for acknowledgement. Pass it as `shown` to `acknowledge`. */
+  revision: string
   /** Sequence of the message with the current text, if that is not `seq`; 0: it is queued at this site. */
   textSeq?: number
   /** Of an open alarm: the files of that message and of its sender's replies to it. Show them with the text. */
@@ -187,7 +161,7 @@ export interface AlarmRecipient {
   acknowledgedAt: number | null
   /** The device that can ring now; a pager takes precedence. */
   reachable: 'pager' | 'chat' | null
-  /** Why `reachable` is null. Absent for a person who has left, and before version 0.5. */
+  /** Why `reachable` is null. Absent for a person who has left. */
   unreachableReason?: UnreachableReason
   /** The person has answered "I need help". */
   needsHelp?: true
@@ -199,8 +173,6 @@ export interface AlarmRecipient {
   helpEndedAt?: number
   /** Display name of the roll call's leader who has answered for the person. The person counts as `acknowledged`. */
   seenSafeBy?: string
-  /** Only from a node before 0.5.0: a muted channel or quiet hours silence this alarm, so `reachable` is null. */
-  silenced?: true
   /** The alarm does not ring the person now, because others are on duty or because of maintenance. */
   standby?: true
   /** The person is no recipient, but has acknowledged an escalation. */
@@ -232,8 +204,7 @@ export interface UnstoredAlarm {
   at: number
   /** It is urgent or an alarm, is not silenced, and is still active or has rung nobody yet. */
   rings: boolean
-  /** A node before 0.5.0 sends neither this field nor the following ones. */
-  priority?: Priority
+  priority: Priority
   /** Absent: the report opens no alarm, such as a repeat or an all-clear. */
   state?: AlarmState
   /** Newest first. */

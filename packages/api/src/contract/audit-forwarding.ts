@@ -51,7 +51,7 @@ const logServerProblemSchema = z.object({
     'closed',
   ]),
   message: z.string(),
-  /** `message` as an ID with values. Absent before version 0.5. */
+  /** `message` as an ID with values. */
   text: optionalNodeText,
 })
 export type LogServerProblem = z.infer<typeof logServerProblemSchema>

@@ -62,7 +62,7 @@ export interface SessionView {
   deviceName: string | null
   userAgent: string
   remote: string
-  /** The origin at which a browser signed in. Absent for other clients, and for sessions from before version 0.5.0. */
+  /** The origin at which a browser signed in. Absent for other clients, and if it is unknown. */
   origin?: string
   createdAt: number
   expiresAt: number

@@ -79,7 +79,7 @@ export type BackupProofInput = z.output<typeof backupProofInput>
 export interface BackupSettings {
   /** Public half of the recovery key; null: none was made, and no backup can be. */
   recipient: string | null
-  /** Whether backups are signed; those for a key of version 0.1 are not. */
+  /** Whether backups are signed; they are not if the backup key has no signing key. */
   signed: boolean
   schedule: BackupSchedule
   nodes: 'leader' | 'all'

@@ -49,10 +49,10 @@ export const clusterAdmit = z.object({
   httpsPort: portSchema,
   peerPort: portSchema,
   raftPort: portSchema,
-  /** The key by which the members are to know it: P-256, SPKI, DER, base64. Optional, so that a node of 0.1.0 is told to update. */
-  publicKey: z.base64().length(publicKeyCharacters).optional(),
+  /** The key by which the members are to know it: P-256, SPKI, DER, base64. */
+  publicKey: z.base64().length(publicKeyCharacters),
   /** The key with which it serves clients, in the same form. */
-  webKey: z.base64().length(publicKeyCharacters).optional(),
+  webKey: z.base64().length(publicKeyCharacters),
 })
 export type ClusterAdmit = z.output<typeof clusterAdmit>
 
@@ -154,8 +154,8 @@ export interface ClusterMember {
   self: boolean
   leader: boolean
   state: MemberState
-  /** What was heard of it in the last seconds: its etcd in Raft, the link from this node to it. Absent before version 0.2. */
-  contact?: { raft: boolean; link: boolean }
+  /** What was heard of it in the last seconds: its etcd in Raft, the link from this node to it. */
+  contact: { raft: boolean; link: boolean }
   version: string
   /** Newest applied entry of the log. */
   index: number
@@ -202,7 +202,7 @@ export interface ClusterView extends HasTexts {
   reason: string | null
   /** Oldest version among the members: what needs a newer one waits. */
   commonVersion: string
-  /** As the node that answered measures it. Absent before version 0.2. */
+  /** As the node that answered measures it. Absent at a single node. */
   pace?: Pace
   /** Clients reach the members only through a load balancer, not at their `url`. */
   isLoadBalanced?: true

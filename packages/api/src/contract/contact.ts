@@ -3,8 +3,7 @@ import type { ClusterMember } from './cluster.ts'
 
 /** Which way to a member is missing, and what to look at; null: none, or a voter that gives no sign of life at all. */
 export function missingContact({ state, self, contact }: ClusterMember): string | null {
-  // A node of version 0.1 does not tell.
-  if (contact === undefined || state === 'unreachable') return null
+  if (state === 'unreachable') return null
   if (state === 'joining')
     return contact.raft || contact.link
       ? null

@@ -9,8 +9,8 @@ export const copyFactsInput = z.object({
   port: z.int().min(1).max(65_535),
   /** As in CopyFacts: a newer decision than the one that is known here is not to wait. */
   claim: z.int().min(0).default(0),
-  /** The asker's id; absent before version 0.2. */
-  nodeId: z.string().max(64).default(''),
+  /** The asker's id. */
+  nodeId: z.string().max(64),
 })
 export type CopyFactsInput = z.infer<typeof copyFactsInput>
 
@@ -31,7 +31,7 @@ export interface CopyFacts {
   lot: string
   /**
    * Made of all this and of the question with the key of the facility's CA, which edge nodes do not have, and with that of the CA before
-   * while its time is not over. Empty: the answerer has none either, or runs a version before 0.2.
+   * while its time is not over. Empty: the answerer has none either.
    */
   proofs: string[]
 }

@@ -61,7 +61,7 @@ export interface DeviceConnection {
   startedAt: number
   /** Null: still connected. */
   endedAt: number | null
-  /** IP address; empty if the node that had the connection runs a version before 0.3. */
+  /** IP address; empty if it is unknown. */
   address: string
   /** Name of the core or edge node. */
   node: string
@@ -91,13 +91,12 @@ export interface DeviceView {
   decidedBy: string | null
   lastSeenAt: number | null
   presence: 'online' | 'away' | 'offline'
-  /** Absent before version 0.3, as are the following fields. */
-  personDisplayName?: string
-  approvalCode?: string
+  personDisplayName: string
+  approvalCode: string
   /** The current or most recent connection; null: none was recorded. */
-  lastConnection?: DeviceConnection | null
+  lastConnection: DeviceConnection | null
   /** An alert is raised after this many minutes offline; null: never. */
-  offlineAlertMinutes?: number | null
+  offlineAlertMinutes: number | null
 }
 
 /** The site assigned to a device; if it has only the default, the site from which it last connected. */

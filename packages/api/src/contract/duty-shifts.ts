@@ -19,7 +19,7 @@ export interface OwnShift {
 
 export interface OwnDuty {
   isOnDuty: boolean
-  /** The earliest end is first. A node before 0.5.0 sends neither this nor `next`. */
-  current?: Omit<OwnShift, 'from'>[]
-  next?: OwnShift | null
+  /** The earliest end is first. */
+  current: Omit<OwnShift, 'from'>[]
+  next: OwnShift | null
 }

@@ -170,8 +170,8 @@ export interface DutyRoleView extends ZoneWarning {
   source: DutySource
   /** The next change of the holders; null: none is planned. */
   until: number | null
-  /** The next holders, who may follow a gap. `until` null: no later handover is planned. A node before 0.5.0 omits it. */
-  next: { from: number; until?: number | null; people: DutyPerson[] } | null
+  /** The next holders, who may follow a gap. `until` null: no later handover is planned. */
+  next: { from: number; until: number | null; people: DutyPerson[] } | null
   /** IDs of the caller's channels whose alarms ring this role first. */
   ringsFirstIn: string[]
   warnings: DutyWarning[]

@@ -30,7 +30,7 @@ export const factorRules = z
 export const factorRequired = () =>
   new HoldfastError(
     'factor-required',
-    'The grace period for adding a second factor has ended. Add one first, in the browser or with holdfast factor add (version 0.2 or later).',
+    'The grace period for adding a second factor has ended. Add one first, in the browser or with holdfast factor add.',
   )
 
 /** Digits as an app shows them, with or without a gap. */

@@ -5,10 +5,9 @@ import { spareVoters } from './quorum.ts'
 
 /** One line; null: no member accepts them. */
 export function formerKeysText({
-  // A node before 0.2.0 does not tell.
-  acceptFormerKeys = [],
+  acceptFormerKeys,
   voters,
-}: Partial<Pick<ClusterView, 'acceptFormerKeys'>> & Pick<ClusterView, 'voters'>): NodeText | null {
+}: Pick<ClusterView, 'acceptFormerKeys' | 'voters'>): NodeText | null {
   if (acceptFormerKeys.length === 0) return null
   const who = msg`The keys of removed nodes are still accepted on the Raft port of ${acceptFormerKeys.join(', ')}.`
   return spareVoters(voters) === 0

@@ -20,7 +20,7 @@ import type { OperationKind } from './protocol.ts'
 export { bodySchema, messageFilesSchema } from './operations.ts'
 export { closeCodes, protocolVersion } from './protocol.ts'
 
-/** The kinds of entry that a client knows; it gets a notice in place of any other that came after the first release. */
+/** The kinds of entry that a client knows; it gets a notice in place of any other optional kind. */
 export const kindsSchema = z.array(z.string().max(32)).max(64)
 
 /** Correlates a request frame with its answer. */
@@ -118,8 +118,8 @@ export interface ThreadSummary {
   /** Sequence and time of the newest. */
   lastSeq: number
   lastAt: number
-  /** The same figures for the thread-only replies among them; null: there are none. A node before 0.5.0 omits it. */
-  threadOnly?: { replies: number; lastSeq: number; lastAt: number } | null
+  /** The same figures for the thread-only replies among them; null: there are none. */
+  threadOnly: { replies: number; lastSeq: number; lastAt: number } | null
 }
 
 /**
@@ -196,7 +196,7 @@ export interface ChannelState extends ChannelFacts {
   /** In place of `last`, for sorting: the time of the newest entry, or of the channel's creation if it has no message. */
   activeAt?: number
   /**
-   * direct: the other person. With `peers`, a stand-in for clients before 0.3.0: the channel's id, and the joined names of the others.
+   * direct: the other person. With `peers`, the conversation as a whole: the channel's id, and the joined names of the others.
    * In both cases, `@` followed by `name` refers to the channel.
    */
   peer?: { id: string; name: string; displayName: string }
@@ -211,7 +211,7 @@ export interface PresenceState {
   state: 'online' | 'away' | 'offline'
   /** Milliseconds since 1970 of the last sign of life; null: never seen. */
   lastSeenAt: number | null
-  /** Site from which an offline person last connected. Absent otherwise, and before version 0.3. */
+  /** Site from which an offline person last connected. Absent otherwise. */
   lastSite?: string
   devices: {
     id: string | null
@@ -271,20 +271,20 @@ export type ServerFrame =
       nonce: string
       version: string
       /** The node accepts `query`, `unsubscribe` and `visibility`. */
-      queries?: true
+      queries: true
       /** The node's clock, milliseconds since 1970: a proof made by it is fresh however wrong the client's clock is. */
       at: number
     }
   | {
       t: 'ready'
-      /** `groups`: IDs of the person's groups, for `mentionsUser`; absent before version 0.3. */
-      person: { id: string; name: string; displayName: string; role: string; groups?: string[] }
+      /** `groups`: IDs of the person's groups, for `mentionsUser`. */
+      person: { id: string; name: string; displayName: string; role: string; groups: string[] }
       session: string
       device: string | null
       channels: ChannelState[]
       at: number
-      /** Whether messages can be stored here now; absent from older nodes. */
-      quorum?: boolean
+      /** Whether messages can be stored here now. */
+      quorum: boolean
       /** On which branch of the past the sequences stand; absent from nodes that know of none. */
       branch?: string
       /** All that the client can have on the branch that it named is on this one too. */

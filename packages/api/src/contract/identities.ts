@@ -110,7 +110,7 @@ export interface CredentialCounts {
 
 export interface UnlinkResult {
   /** Absent while a core node runs a version that revokes nothing. */
-  revoked?: CredentialCounts
+  revoked: CredentialCounts
 }
 
 export interface LinkResult {
@@ -123,7 +123,7 @@ export interface LinkResult {
     displayName: string | null
     subject: string | null
     /** As in `UnlinkResult`. */
-    revoked?: CredentialCounts
+    revoked: CredentialCounts
   }[]
   refused: { person: string; why: string }[]
 }

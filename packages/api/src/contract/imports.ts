@@ -144,7 +144,7 @@ export const importViewSchema = z.object({
   progress: z.object({ done: z.number(), total: z.number() }).nullable(),
   /** Null until the export has been read. */
   counts: importCountsSchema.nullable(),
-  /** Absent until a job that has read the export ends, and for imports by versions before 0.4.0. */
+  /** Absent until a job that has read the export ends, and if the totals were not recorded. */
   messages: importMessageTotalsSchema.optional(),
   /** Numbers of report rows, including those beyond `importLimits.reportRows`. */
   reportCounts: z.record(importReportLevelSchema, z.number()),

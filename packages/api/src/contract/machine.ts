@@ -125,9 +125,9 @@ export const networkViewSchema = z.object({
   cards: z.array(networkCardSchema.extend({ settings: reportedSettings.nullable() })),
   /** Detects concurrent edits. */
   version: z.string(),
-  /** One static address applies to every card, as set by 0.1.0, 0.2.0 or a set-up file that names no card. */
+  /** One static address applies to every card, because the stored settings or the set-up file name no card. */
   hasSharedAddress: z.boolean(),
-  /** Applies to cards without `clientId`. Absent if the node lacks the optional card settings. */
+  /** Applies to cards without `clientId`. Only an appliance has it. */
   defaultClientId: clientIdSchema.optional(),
   /** The latest change since the machine booted. */
   change: z

@@ -1,4 +1,4 @@
-/** The `data` of a message: optional fields that an older client ignores, so a message must make sense without them. */
+/** The `data` of a message: optional fields that a client may ignore, so a message must make sense without them. */
 
 import type { AckRequest, AlarmRef } from './alarm-state.ts'
 import type { Mentions } from './mentions.ts'

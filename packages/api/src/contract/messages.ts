@@ -212,9 +212,8 @@ export interface SetAsideView {
   node: string
   /** Why the facility refused it; null: it continued without that node. */
   reason: string | null
-  /** Like `priority`, absent before 0.4.0. */
-  kind?: 'message' | 'edit' | 'alarm' | 'all-clear'
-  priority?: 'normal' | 'high' | 'urgent'
+  kind: 'message' | 'edit' | 'alarm' | 'all-clear'
+  priority: 'normal' | 'high' | 'urgent'
 }
 
 /** With the sequence 0 it waits at this site, whose line to the facility is cut. */

@@ -20,11 +20,11 @@ export function plainName(text: string): string {
 /** A text as it is searched: upper and lower case, and both forms of an accent, are the same. */
 export const searchText = (text: string): string => text.normalize('NFC').toLowerCase()
 
-/** A typed name in the form in which 0.1.0 stored it: lower case, without Unicode normalisation. */
+/** A typed name in lower case, without Unicode normalisation. */
 export const exactName = (text: string): string => text.trim().toLowerCase()
 
 /**
- * The record that a typed name refers to. Names stored by 0.1.0 may not be in NFC, and two of them may normalise to the same
+ * The record that a typed name refers to. Stored names may not be in NFC, and two of them may normalise to the same
  * text. So the exact spelling wins, then the normalised one, then the only record that has the same normalised name.
  */
 export function findNamed<T>(

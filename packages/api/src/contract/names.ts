@@ -21,7 +21,7 @@ const nameOf = (spelling: (text: string) => string) =>
  */
 export const nameSchema = nameOf(plainName)
 
-/** The name of something that exists. A spelling that 0.1.0 could have stored is not normalised, so that `findNamed` sees it. */
+/** The name of something that exists. Stored names may not be in NFC, so a spelling that could be one is passed to `findNamed` unchanged. */
 export const existingNameSchema = nameOf((text) => {
   const exact = exactName(text)
   return exact.length <= limits.nameLength && /^[\p{Ll}\p{Lo}\p{N}._-]+$/u.test(exact)

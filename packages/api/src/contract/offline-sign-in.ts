@@ -25,9 +25,9 @@ export interface SiteSignIn {
   name: string
   /**
    * `current`: the edge node has just answered. `last-known`: it has not, and this is its last report. `unknown`: it has never
-   * reported. `needs-update`: only from a node before 0.5.0, when the edge node or a core node runs 0.2.0.
+   * reported.
    */
-  status: 'current' | 'last-known' | 'unknown' | 'needs-update'
+  status: 'current' | 'last-known' | 'unknown'
   /** The lease as the site knows it; null without a report. */
   leaseHours: number | null
   /** While the link is down: the end of the lease, unless a courier has renewed it. */

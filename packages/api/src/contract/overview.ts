@@ -8,7 +8,7 @@ const alertSchema = z.object({
   level: z.enum(['info', 'warning', 'alert']),
   code: z.string(),
   message: z.string(),
-  /** `message` as an ID with values, for translation. Absent before version 0.5. */
+  /** `message` as an ID with values, for translation. */
   text: optionalNodeText,
   since: z.number(),
 })
@@ -65,21 +65,21 @@ export const statusViewSchema = z.object({
   devices: z.object({
     approved: z.number(),
     pending: z.number(),
-    /** Approved devices that are not connected. Absent before version 0.3. */
-    offline: z.number().exactOptional(),
-    /** Offline devices that have an offline alert set. Absent before version 0.3. */
-    offlineWatched: z.number().exactOptional(),
+    /** Approved devices that are not connected. */
+    offline: z.number(),
+    /** Offline devices that have an offline alert set. */
+    offlineWatched: z.number(),
   }),
   channels: z.number(),
   messages: z.number(),
-  /** Those of messages, and the bytes of their content. Absent before version 0.2. */
-  files: z.object({ count: z.number(), bytes: z.number() }).exactOptional(),
+  /** Those of messages, and the bytes of their content. */
+  files: z.object({ count: z.number(), bytes: z.number() }),
   /** Of the database. */
   dataBytes: z.number(),
   diskFreeBytes: z.number(),
   diskTotalBytes: z.number(),
-  /** Of the data folder, as far as the operating system shows it. Absent before version 0.4. */
-  diskEncryption: z.enum(['on', 'off', 'unknown']).optional(),
+  /** Of the data folder, as far as the operating system shows it. */
+  diskEncryption: z.enum(['on', 'off', 'unknown']),
   logIndex: z.number(),
   stateChain: z.string(),
   auditEvents: z.number(),
@@ -88,8 +88,7 @@ export const statusViewSchema = z.object({
   addresses: z.array(z.string()),
   certificateExpiresAt: z.number(),
   alerts: z.array(alertSchema),
-  /** Absent before version 0.2. */
-  pace: paceSchema.exactOptional(),
+  pace: paceSchema,
   /** Of an edge node: how its line to the facility is. It knows nothing of the audit log, files and backups. */
   home: homeLineSchema.exactOptional(),
   sample: liveSampleSchema,
@@ -103,4 +102,4 @@ export interface OverviewApi {
   live(signal: AbortSignal): AsyncIterable<LiveSample & { alerts: Alert[] }>
 }
 
-export type DiskEncryption = NonNullable<StatusView['diskEncryption']>
+export type DiskEncryption = StatusView['diskEncryption']

@@ -27,7 +27,7 @@ export interface PagerView {
   approvalCode: string
   isConnected: boolean
   lastSeenAt: number | null
-  /** Absent, like `offlineAlertMinutes`, before 0.4.0 and when an edge node answers without the core. */
+  /** Absent, like `offlineAlertMinutes`, when an edge node answers without the core. */
   sites?: PagerSite[]
   offlineAlertMinutes?: number | null
 }

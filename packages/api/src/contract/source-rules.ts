@@ -95,7 +95,7 @@ export const sourceSettings = z.object({
     .max(sourceRuleLimits.rules, `A source can have at most ${sourceRuleLimits.rules} rules.`),
   /** Names of presets, whose rules follow the source's own. */
   presets: z.array(text("A preset's name")).max(sourceRuleLimits.presets),
-  /** An MQTT key names the same fault in every topic, as it does for a source that was created before 0.5.0. */
+  /** An MQTT key names the same fault in every topic. */
   keysSpanTopics: z.boolean(),
 })
 export type SourceSettings = z.infer<typeof sourceSettings>

@@ -1,6 +1,6 @@
 /**
  * Translatable fields of API results. A field keeps its English string, and the object's `texts` has the same text as a `NodeText` under
- * the field's name: `{ reason: 'No quorum.', texts: { reason: { id: 'No quorum.' } } }`. Older nodes send no `texts`.
+ * the field's name: `{ reason: 'No quorum.', texts: { reason: { id: 'No quorum.' } } }`.
  * A field named `message` has `text` beside it instead, as in errors, frames and alerts.
  */
 import { inEnglish, type NodeText } from './node-text.ts'

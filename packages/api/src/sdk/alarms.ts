@@ -1,6 +1,6 @@
 /** Lists and shelves alarms, and converts them between the SDK's types and the contract's. */
 import type { SendOptions as ClientSendOptions } from '../client/client-options.ts'
-import { type AlarmRecipient, type AlarmView, stateOfView } from '../contract/alarm-state.ts'
+import type { AlarmRecipient, AlarmView } from '../contract/alarm-state.ts'
 import { clientLimits } from '../contract/client-limits.ts'
 import { parseDeadline, parseDuration } from '../contract/duration.ts'
 import { silenceLimits } from '../contract/duty-limits.ts'
@@ -65,11 +65,11 @@ const alarmOf = (view: AlarmView): Alarm => ({
   seq: view.seq,
   text: view.text,
   ...(view.earlierTexts && { earlierTexts: view.earlierTexts }),
-  state: stateOfView(view),
+  state: view.state,
   ...(view.summary && { summary: true }),
   ...(view.clearedAt !== undefined && { clearedAt: new Date(view.clearedAt) }),
   ...(view.shelveKey !== undefined && { canShelve: true }),
-  ...(view.revision !== undefined && { revision: view.revision }),
+  revision: view.revision,
   ...(view.helpRequests !== undefined && { helpRequests: view.helpRequests }),
   ...(view.alarmKey !== undefined && { alarmKey: view.alarmKey }),
   ...(view.onDuty && { onDuty: view.onDuty }),

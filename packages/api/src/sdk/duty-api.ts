@@ -132,6 +132,6 @@ export interface Escalation {
   repeat: { times: number; afterMs: number } | null
   /** A taken alarm rings again unless it is cleared within this time. */
   clearWithinMs: number | null
-  /** Members who are not managers may shelve a fault. Absent at a node before 0.5.0. */
-  allowsShelving?: boolean
+  /** Members who are not managers may shelve a fault. */
+  allowsShelving: boolean
 }

@@ -1,5 +1,4 @@
 import type { AlarmPolicyView, EscalationTarget } from '../contract/alarm-policy.ts'
-import { HoldfastError } from '../contract/errors.ts'
 import type { CancelOptions, Escalation } from './api.ts'
 import type { NodeCalls } from './node-calls.ts'
 
@@ -11,15 +10,11 @@ export async function escalation(
   options?: CancelOptions,
 ): Promise<Escalation> {
   const channel = channelId(reference)
-  // Read first, because an older node would store a change without its roles and rules.
-  const current = escalationOf(await query('alarmPolicy.get', { channel }, options))
-  if (!changes) return current
-  const { allowsShelving = current.allowsShelving, ...others } = changes
-  if (allowsShelving !== undefined && current.allowsShelving === undefined)
-    throw new HoldfastError('not-found', 'This node has no shelving. Update it.')
-  // A cluster with an older member refuses the field, even if its value is unchanged.
-  const shelving = allowsShelving === current.allowsShelving ? {} : { allowsShelving }
-  return escalationOf(await mutate('alarmPolicy.set', { ...others, ...shelving, channel }, options))
+  return escalationOf(
+    await (changes
+      ? mutate('alarmPolicy.set', { ...changes, channel }, options)
+      : query('alarmPolicy.get', { channel }, options)),
+  )
 }
 
 function escalationOf({
@@ -29,8 +24,6 @@ function escalationOf({
   clearWithinMs,
   allowsShelving,
 }: AlarmPolicyView): Escalation {
-  if (ringFirst === undefined)
-    throw new HoldfastError('not-found', 'This node has no escalation rules. Update it.')
   return {
     steps: steps.map(({ afterMs, targets }) => {
       const ids = (kind: EscalationTarget['kind']) =>
@@ -40,6 +33,6 @@ function escalationOf({
     ringFirst: ringFirst.map(({ id }) => id),
     repeat,
     clearWithinMs,
-    ...(allowsShelving !== undefined && { allowsShelving }),
+    allowsShelving,
   }
 }

@@ -155,7 +155,7 @@ class Client:
     def shelve(self, channel, seq, duration, reason, timeout=None):
         """Keeps the fault of an alarm from ringing for a duration such as "2h", up to 12 hours. Returns the ID for `end_silence`."""
         ms = _duration_ms(duration, SHELVE_HOURS, unit="h")
-        found = self._query("alarms.list", timeout, channel=channel.lstrip("#"), seqs=[seq])["alarms"]
+        return self._query("alarms.list", timeout, channel=channel.lstrip("#"), seqs=[seq])["alarms"]
         if not found:
             raise Refused(f"There is no alarm {seq} in this channel.", "not-found")
         if "shelveKey" not in found[0]:
@@ -197,7 +197,6 @@ class Client:
         """
         state = "taken" if taken else "all" if all else "unacknowledged" if unacknowledged else "open"
         found = self._query("alarms.list", timeout, state=state, channel=channel.lstrip("#") if channel else None)["alarms"]
-        return [{"state": "ended" if each["closed"] else "ringing"} | each for each in found]  # a node before 0.5.0 sends no state
 
     def members(self, channel, offset=0, limit=50, timeout=None):
         """A page of a channel's members: {"rows": [{"person": …, "name": …, "delivered": …, "read": …}], "total": …}."""
@@ -285,12 +284,9 @@ class Client:
 
     def escalation(self, channel, changes=None, timeout=None):
         """A channel's "steps", "ringFirst", "repeat", "clearWithinMs" and "allowsShelving", after replacing those in `changes`. Needs a manager's session token."""
-        policy = self._query("alarmPolicy.get", timeout, channel=channel.lstrip("#"))
-        if "ringFirst" not in policy:  # an older node would store a change without its roles and rules
-            raise Refused("This node has no escalation rules. Update it.", "not-found")
-        if changes and "allowsShelving" in changes and "allowsShelving" not in policy:
-            raise Refused("This node has no shelving. Update it.", "not-found")
-        return self._change("alarmPolicy.set", {**changes, "channel": policy["channel"]}) if changes else policy
+        if changes:
+            return self._change("alarmPolicy.set", {**changes, "channel": channel.lstrip("#")})
+        return self._query("alarmPolicy.get", timeout, channel=channel.lstrip("#"))
 
     def mentions(self, limit=50, timeout=None):
         """The messages that mention this program, newest first; at most 500."""

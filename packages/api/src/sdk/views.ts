@@ -32,7 +32,7 @@ export function contentOf(
   } = entry
   return {
     seq,
-    // Programs written before 0.3.0 know no other kinds, and take a notice's target for a request to reload.
+    // The SDK shows a reaction as a notice with `reaction`. It has no target, because that of a notice asks for a reload.
     kind: kind === 'reaction' ? 'notice' : kind,
     text: body,
     format: data?.format ?? 'plain',

@@ -1,4 +1,3 @@
-import { stateOfView } from '@holdfast/api/contract/alarm-state'
 import { type FaultState, type FaultView, faultStateOf } from '@holdfast/api/contract/fault-list'
 import type { Alarm } from '../store/alarm.ts'
 
@@ -6,7 +5,6 @@ import type { Alarm } from '../store/alarm.ts'
 export type Fault = Alarm & Partial<Pick<FaultView, 'faultState' | 'silence' | 'returns' | 'escalation'>>
 
 export const stateOfFault = (fault: Fault): FaultState =>
-  fault.faultState ?? faultStateOf(stateOfView(fault), fault.silencedUntil !== undefined)
+  fault.faultState ?? faultStateOf(fault.state, fault.silencedUntil !== undefined)
 
-/** By its ID, because a node before 0.5.0 does not send `escalates`. */
 export const isEscalation = ({ id }: Pick<Alarm, 'id'>): boolean => id.startsWith('escalation-')

@@ -75,8 +75,7 @@ function LiveAlarm({ entry, tabIndex, children }: MessageAlarmProps) {
     return (
       groups.find(({ revision }) => revision === entry.id) ??
       (key === undefined ? undefined : groups.find(hasKey)) ??
-      // A core without revisions also groups different texts.
-      groups.find((each) => each.grouped > 0 && (each.text === text || each.revision === undefined))
+      groups.find((each) => each.grouped > 0 && each.text === text)
     )
   })
   // biome-ignore lint/correctness/useExhaustiveDependencies: the alarm may have closed before a connect

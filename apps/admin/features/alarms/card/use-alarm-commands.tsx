@@ -1,6 +1,6 @@
 'use client'
 import { targetFields } from '@holdfast/api/client/queued'
-import { type AlarmAction, type AlarmView, actionsOfView } from '@holdfast/api/contract/alarm-state'
+import type { AlarmAction, AlarmView } from '@holdfast/api/contract/alarm-state'
 import { t } from '@lingui/core/macro'
 import { lazy, useEffect, useState } from 'react'
 import { Confirm } from '../../../components/chat/confirm.tsx'
@@ -68,7 +68,7 @@ export function useAlarmCommands(
       action: 'handBack',
       label: t`Hand back`,
       description: t`Rings the others again, with a new deadline.`,
-      run: () => send({ t: 'handBackAlarm', ...target, ...(revision !== undefined && { shown: revision }) }),
+      run: () => send({ t: 'handBackAlarm', ...target, shown: revision }),
     },
     {
       action: 'escalate',
@@ -95,6 +95,6 @@ export function useAlarmCommands(
       run: () => showDialog(confirmCancel),
     },
   ]
-  const offered = actionsOfView(alarm)
+  const offered = alarm.actions
   return commands.filter(({ action }) => offered.includes(action))
 }

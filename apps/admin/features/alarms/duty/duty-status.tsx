@@ -9,7 +9,7 @@ import { momentText } from './duty-text.ts'
 import { useToday } from './use-today.ts'
 
 /** With several roles, the duty lasts until the last of them ends. */
-export function DutyStatus({ current, next }: Required<Omit<OwnDuty, 'isOnDuty'>>) {
+export function DutyStatus({ current, next }: Omit<OwnDuty, 'isOnDuty'>) {
   // A time has no date on its own day.
   useToday()
   const last = current.at(-1)

@@ -28,7 +28,7 @@ export function DutyLink() {
 
 /** The user's current duty or next shift, if they have one. */
 export function OwnDuty() {
-  const { current = [], next = null } = useOwnDuty()
+  const { current, next } = useOwnDuty()
   if (current.length === 0 && next === null) return null
   return (
     <OnDemand>

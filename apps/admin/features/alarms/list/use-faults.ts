@@ -37,7 +37,7 @@ export function useFaults(query: ListQuery): Faults {
     placeholderData: keepPreviousData,
     gcTime: 0,
   })
-  // After a failover to a node before 0.5.0, the last result would never change again.
+  // After an error, the node no longer keeps the last result current.
   const isUsable = isConnected ? error === null : !isPlaceholderData
   const result = isUsable ? data : undefined
   const page = useMemo(

@@ -1,5 +1,4 @@
 'use client'
-import { stateOfView } from '@holdfast/api/contract/alarm-state'
 import type { ChannelMembership } from '@holdfast/api/contract/channels'
 /** The controls that start maintenance, for a channel's managers. */
 import { silenceRefusal } from '@holdfast/api/contract/permissions/sources'
@@ -49,7 +48,7 @@ export function MessageMaintenanceItem({ entry: { channel, from, data } }: { ent
 
 export function AlarmMaintenanceItem({ alarm }: { alarm: Alarm }) {
   const { channel, alarmKey } = alarm
-  const isActive = (stateOfView(alarm) !== 'ended' || alarm.canClear) && alarm.silencedUntil === undefined
+  const isActive = (alarm.state !== 'ended' || alarm.canClear) && alarm.silencedUntil === undefined
   const canSilence = alarm.canManage && alarm.channelName !== null && !isEscalation(alarm)
   const source = useProgram(isActive && canSilence ? alarm.from : undefined)
   const maySilence = useMaySilence(source)

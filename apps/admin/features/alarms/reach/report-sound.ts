@@ -14,7 +14,7 @@ const whenIdle = () =>
 
 /** @returns the function that ends this */
 export function reportSound(client: Pick<Client, 'on' | 'write'>): () => void {
-  /** A node before 0.5.0 sends no probe, and rejects the frame. */
+  /** The node probes each connection once it has authenticated it, and rejects the frame before that. */
   let isProbed = false
   /** Null until the first answer. */
   let isEnabled: boolean | null = null

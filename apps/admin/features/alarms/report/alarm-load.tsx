@@ -1,10 +1,10 @@
 'use client'
+/** The figures by which ISA-18.2 judges an operator's load. */
 import type { AlarmFlood, AlarmReport, LongStandingFault } from '@holdfast/api/contract/alarm-report-view'
 import { plural, t } from '@lingui/core/macro'
 import { Link } from '../../../components/link.tsx'
 import { formatDateTime, formatDuration, formatNumber, formatPercent } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
-/** The figures by which ISA-18.2 judges an operator's load. A node before 0.5.0 reports none of them. */
 import { shownName } from '../../../lib/text/shown-name.ts'
 import css from './report.module.css'
 import { ReportTable } from './report-table.tsx'
@@ -15,7 +15,6 @@ interface Props {
 
 export function Priorities({ report: { total } }: Props) {
   const { priorities } = total
-  if (priorities === undefined) return null
   const labels = { urgent: t`Urgent`, high: t`High`, normal: t`Normal` }
   return (
     <div>
@@ -39,7 +38,6 @@ export function Priorities({ report: { total } }: Props) {
 }
 
 export function Floods({ report: { floods } }: Props) {
-  if (floods === undefined) return null
   const title = t`Floods`
   return (
     <div>
@@ -71,7 +69,6 @@ export function Floods({ report: { floods } }: Props) {
 }
 
 export function LongStanding({ report: { longStanding } }: Props) {
-  if (longStanding === undefined) return null
   const title = t`Long-standing faults`
   return (
     <div>

@@ -1,9 +1,4 @@
-import {
-  type AlarmView,
-  actionsOfView,
-  isUnacknowledged,
-  stateOfView,
-} from '@holdfast/api/contract/alarm-state'
+import { type AlarmView, isUnacknowledged } from '@holdfast/api/contract/alarm-state'
 import type { Entry } from '@holdfast/api/contract/frames'
 import type { Priority } from '@holdfast/api/contract/names'
 
@@ -24,9 +19,9 @@ export interface Alarm extends AlarmView {
 export type AlarmMessage = Pick<Entry, 'channel' | 'from' | 'id'> & { seq?: number | undefined }
 
 /** It is ringing or cleared, so it waits for an acknowledgement. */
-export const isOpen = (alarm: AlarmView): boolean => isUnacknowledged(stateOfView(alarm))
+export const isOpen = (alarm: AlarmView): boolean => isUnacknowledged(alarm.state)
 
-export const isCleared = (alarm: AlarmView): boolean => stateOfView(alarm) === 'cleared'
+export const isCleared = (alarm: AlarmView): boolean => alarm.state === 'cleared'
 
 export const isWaiting = (alarm: Alarm): boolean =>
   alarm.mine === 'waiting' && isOpen(alarm) && alarm.unsent === null
@@ -34,22 +29,22 @@ export const isWaiting = (alarm: Alarm): boolean =>
 /** An alarm on standby can be acknowledged, but has no banner, sound or notification. */
 export const isRinging = (alarm: Alarm): boolean => isWaiting(alarm) && !alarm.standby
 
-/** A core without revisions accepts only plain acknowledgements. */
-export const acceptsHelp = ({ ack, revision }: AlarmView): boolean =>
-  ack.from === 'all' && revision !== undefined
+export const acceptsHelp = ({ ack }: AlarmView): boolean => ack.from === 'all'
 
 export const isRollCall = (alarm: AlarmView): boolean => acceptsHelp(alarm) && alarm.ack.rollCall === true
 
-export const isRevised = ({ id, revision = id }: AlarmView): boolean => revision !== id
+/** The revision of a spooled report, which is not an alarm yet. */
+export const noRevision = ''
+
+export const isRevised = ({ id, revision }: AlarmView): boolean => revision !== noRevision && revision !== id
 
 /** Identifies the content that an answer covers. A new reading keeps the revision, but a text that arrives late is new content. */
 export const contentKey = ({ from, id, revision, text }: AlarmView): string =>
-  revision === undefined ? `${from} ${id} ${text}` : `${from} ${id} ${revision} ${text !== ''}`
+  revision === noRevision ? `${from} ${id} ${text}` : `${from} ${id} ${revision} ${text !== ''}`
 
 /** The answers that the user can give now, including a change of an earlier answer. */
 export function possibleAnswers(alarm: AlarmView & Partial<Pick<Alarm, 'unsent'>>): Answer[] {
-  const { unsent = null } = alarm
-  const actions = actionsOfView(alarm)
+  const { unsent = null, actions } = alarm
   const isAsked = actions.includes('acknowledge') && unsent === null
   if (!actions.includes('help')) return isAsked ? ['acknowledge'] : []
   if (isAsked) return [isRollCall(alarm) ? 'safe' : 'acknowledge', 'help']

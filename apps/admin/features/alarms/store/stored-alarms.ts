@@ -3,6 +3,7 @@
 import type { Client } from '@holdfast/api/client'
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import { type Items, readJson } from '../../../lib/storage/items.ts'
+import { isCurrentAlarm } from '../../../lib/storage/upgrade.ts'
 import { readAgainMs, readRows, writeRows } from '../../../live/offline/message-store.ts'
 import { mayStore } from '../../../live/offline/stored-session.ts'
 import { isOpen } from './alarm.ts'
@@ -53,7 +54,9 @@ export function storeOpenAlarms({ person, client, alarms }: Parts): () => void {
     if (stored === undefined) return
     const ageMs = Math.max(0, Date.now() - stored.at)
     alarms.restore(
-      stored.alarms.map((each) => ({ ...each, remainingMs: Math.max(0, each.remainingMs - ageMs) })),
+      stored.alarms
+        .filter(isCurrentAlarm)
+        .map((each) => ({ ...each, remainingMs: Math.max(0, each.remainingMs - ageMs) })),
     )
   }
   // No connection brings back the unstored alarms of a node that is down.

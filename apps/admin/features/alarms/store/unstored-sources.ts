@@ -15,7 +15,7 @@ export const unstoredSources = (
   hearsAll: async () => (await api.auth.me.query()).others.every(({ isHeard }) => isHeard),
   askIsolated: async () => {
     if (otherNodes().length === 0) return []
-    // The shell updates `otherNodes` from this query. A node before 0.5.0 does not report its changes, and a hidden tab does not poll.
+    // The shell updates `otherNodes` from this query. Without a connection its changes are not reported, and a hidden tab does not poll.
     if (!liveQueries.isLive)
       void queryClient.prefetchQuery(trpc.auth.me.queryOptions(undefined, { staleTime: membersFreshMs }))
     const names = otherNodes().flatMap(({ name, isHeard }) => (isHeard ? [] : [name]))

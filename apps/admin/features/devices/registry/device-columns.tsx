@@ -31,7 +31,7 @@ function DeviceStatus({ device: { status, presence, offlineAlertMinutes } }: { d
 
 export const deviceColumns: Column<DeviceView>[] = [
   text('name', t`Device`, 20, (row) => row.name),
-  text('person', t`Person`, 15, (row) => row.personDisplayName ?? row.personName),
+  text('person', t`Person`, 15, (row) => row.personDisplayName),
   {
     key: 'status',
     title: t`Status`,
@@ -55,7 +55,7 @@ export const deviceCsv: CsvColumns<DeviceView> = {
   id: (row) => row.id,
   name: (row) => row.name,
   person: (row) => row.personName,
-  displayName: (row) => row.personDisplayName ?? null,
+  displayName: (row) => row.personDisplayName,
   status: (row) => row.status,
   presence: (row) => row.presence,
   lastSeen: (row) => csvTime(row.lastSeenAt),

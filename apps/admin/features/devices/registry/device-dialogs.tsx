@@ -34,7 +34,7 @@ export const refreshDevices = () =>
   ])
 
 /** Display names are not unique, so a decision also shows the login name. */
-export const holderOf = ({ personName, personDisplayName = personName }: DeviceView): string =>
+export const holderOf = ({ personName, personDisplayName }: DeviceView): string =>
   personDisplayName === personName ? personName : `${personDisplayName} (${personName})`
 
 interface DeviceDialogProps {
@@ -179,7 +179,7 @@ const alertSchema = z.object({
 
 export function OfflineAlertDialog({ device, onClose }: DeviceDialogProps) {
   const toasts = useToasts()
-  const { id, name, offlineAlertMinutes = null } = device
+  const { id, name, offlineAlertMinutes } = device
   const form = useSchemaForm({
     schema: alertSchema,
     values: {

@@ -1,6 +1,5 @@
 'use client'
 import { targetFields } from '@holdfast/api/client/queued'
-import { actionsOfView } from '@holdfast/api/contract/alarm-state'
 import { faultLimits } from '@holdfast/api/contract/fault-list'
 import { t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
@@ -22,7 +21,7 @@ export function useTakenFaults(channel: string, person: string, isMember: boolea
     }),
   )
   const faults = (data?.faults ?? []).filter(
-    (each) => each.takenBy?.person === person && actionsOfView(each).includes('handBack'),
+    (each) => each.takenBy?.person === person && each.actions.includes('handBack'),
   )
   const handBack = (onRefused: (error: unknown) => void) =>
     Promise.all(
@@ -33,7 +32,7 @@ export function useTakenFaults(channel: string, person: string, isMember: boolea
               t: 'handBackAlarm',
               channel,
               ...targetFields(seq || { from, id }),
-              ...(revision !== undefined && { shown: revision }),
+              shown: revision,
             },
             { onWait() {}, onRefused },
           )

@@ -3,7 +3,7 @@ import type { Entry } from '@holdfast/api/contract/frames'
 import type { ThreadView } from '@holdfast/api/contract/messages'
 import { isChange } from '@holdfast/api/contract/protocol'
 import { revise } from '../../../live/channels/conversation.ts'
-import { isThreadOnly, threadOnlyCount, windowThreads } from '../../../live/channels/reply-counts.ts'
+import { isThreadOnly, windowThreads } from '../../../live/channels/reply-counts.ts'
 
 const pageReplies = 50
 
@@ -62,7 +62,7 @@ export class ThreadFeed {
         hasOlder: more,
         olderCount: (summary?.replies ?? 0) - liveCount(replies),
         olderThreadOnly: more
-          ? (threadOnlyCount(summary)?.replies ?? 0) - liveCount(replies.filter(isThreadOnly))
+          ? (summary?.threadOnly?.replies ?? 0) - liveCount(replies.filter(isThreadOnly))
           : 0,
       }
     })

@@ -35,10 +35,9 @@ test.each([true, false])(
   },
 )
 
-test('a message with only quoted replies has no count, unless an older node cannot tell them apart', () => {
+test('a message with only quoted replies has no count', () => {
   const countOf = (thread: Entry['thread']) => storedSummary([], entry(1, { thread }), false)?.replies
   expect(countOf({ ...counted, threadOnly: null })).toBeUndefined()
-  expect(countOf(counted)).toBe(2)
 })
 
 test('a window far from the end counts each live thread-only reply once', () => {

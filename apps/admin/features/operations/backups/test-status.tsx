@@ -18,7 +18,7 @@ const stepTitles: Record<RestoreStep, string> = {
   audit: t`Testing the backup: verifying the audit log`,
 }
 
-/** The latest successful test, the running or incomplete one, and an open failure. A node before 0.5.0 reports only the first. */
+/** The latest successful test, the running or incomplete one, and an open failure. */
 export function TestStatus({ status }: { status: BackupStatus }) {
   const { testing, failedTest, incompleteTest, isKeyTested, proven, last } = status
   return (

@@ -69,8 +69,7 @@ interface CardDialogProps {
   settings: CardSettings
   /** The cards that may be its backups. */
   candidates: NetworkView['cards']
-  /** undefined: the node is too old for bonds, search domains and client identifiers. */
-  defaultClientId: ClientId | undefined
+  defaultClientId: ClientId
   apply: (settings: CardSettings) => Promise<void>
   onClose: () => void
 }
@@ -83,7 +82,6 @@ export function CardDialog({
   apply,
   onClose,
 }: CardDialogProps) {
-  const hasOptions = defaultClientId !== undefined
   const form = useSchemaForm({
     schema,
     values: {
@@ -95,10 +93,10 @@ export function CardDialog({
       routes: settings.routes.map(routeText).join('\n'),
       searchDomains: settings.searchDomains?.join(' ') ?? '',
       backups: settings.backups ?? [],
-      clientId: settings.clientId ?? defaultClientId ?? 'duid',
+      clientId: settings.clientId ?? defaultClientId,
     },
-    send: async ({ backups, searchDomains, clientId, ...changed }) => {
-      await apply({ ...changed, ...(hasOptions && { backups, searchDomains, clientId }), mac: settings.mac })
+    send: async (changed) => {
+      await apply({ ...changed, mac: settings.mac })
       onClose()
       return undefined
     },
@@ -127,7 +125,7 @@ export function CardDialog({
           <TextField field={form.field('gateway')} label={t`Gateway`} />
         </>
       )}
-      {mode === 'dhcp' && hasOptions && (
+      {mode === 'dhcp' && (
         <SelectField
           field={form.field('clientId')}
           label={t`DHCP client identifier`}
@@ -137,7 +135,7 @@ export function CardDialog({
       )}
       {mode !== 'off' && (
         <>
-          {hasOptions && candidates.length > 0 && (
+          {candidates.length > 0 && (
             <CheckboxesField
               field={form.field('backups')}
               label={t`Bond with backup cards`}
@@ -150,13 +148,11 @@ export function CardDialog({
             label={t`DNS servers`}
             help={t`Up to 3 IP addresses, separated by spaces. They replace those from DHCP.`}
           />
-          {hasOptions && (
-            <TextField
-              field={form.field('searchDomains')}
-              label={t`Search domains`}
-              help={t`Up to 6 domains for short host names, separated by spaces. They replace those from DHCP.`}
-            />
-          )}
+          <TextField
+            field={form.field('searchDomains')}
+            label={t`Search domains`}
+            help={t`Up to 6 domains for short host names, separated by spaces. They replace those from DHCP.`}
+          />
           <TextField
             field={form.field('vlan')}
             label={t`VLAN ID`}

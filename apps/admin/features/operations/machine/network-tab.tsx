@@ -91,7 +91,7 @@ export function NetworkTab({ node }: { node: string }) {
           card={editing.card}
           settings={editing.card.settings}
           candidates={backupCandidates(editing.from, editing.card)}
-          defaultClientId={editing.from.defaultClientId}
+          defaultClientId={editing.from.defaultClientId ?? 'duid'}
           apply={(settings) => apply(editing.from, settings)}
           onClose={() => setEditing(null)}
         />

@@ -153,8 +153,7 @@ function certificateReading(status: BoardFacts['status'], now: number): Reading 
 }
 
 /** A switched-off laptop is normal. Only devices with an offline alert count as trouble. */
-function devicesReading({ approved, offline, offlineWatched = 0 }: StatusView['devices']): Reading {
-  if (offline === undefined) return unknown
+function devicesReading({ approved, offline, offlineWatched }: StatusView['devices']): Reading {
   const message = plural(offlineWatched, {
     one: '# monitored device is offline.',
     other: '# monitored devices are offline.',
@@ -167,7 +166,7 @@ function devicesReading({ approved, offline, offlineWatched = 0 }: StatusView['d
 }
 
 /** Overdue alarms are no finding, because they lead the page with a list of their own. */
-function alarmsReading({ open, taken = 0, overdue }: AlarmHealthView): Reading {
+function alarmsReading({ open, taken, overdue }: AlarmHealthView): Reading {
   return {
     value: overdue.total === 0 ? t`None overdue` : t`${{ count: formatNumber(overdue.total) }} overdue`,
     detail: [

@@ -24,7 +24,7 @@ export function fileProblems(
     if (cause === 'damaged') return `${count(total, 'file')} damaged: ${list}.`
     if (cause === 'missing')
       return [`${count(total, 'file')} missing: ${list}.`, ...whyMissing(path, head, made)].join(' ')
-    return `${count(total, 'file')} encrypted for other keys: ${list}. Version 0.2.0 rewrote the files of existing backups when both the file key and the backup key were replaced. Use a later backup, or a copy made before the keys were replaced.`
+    return `${count(total, 'file')} encrypted for other keys: ${list}. They were rewritten when both the file key and the backup key were replaced. Use a later backup, or a copy made before the keys were replaced.`
   })
 }
 

@@ -141,8 +141,7 @@ function printStatus(status: BackupTargetStatus, flags: RemoteFlags): void {
     ['Copying', copying],
   ])
   for (const line of lines) print(line)
-  // A node before version 0.4 sends no warnings.
-  for (const warning of status.warnings ?? []) print(`Warning: ${warning}`)
+  for (const warning of status.warnings) print(`Warning: ${warning}`)
   if (failure !== null)
     print(
       red(`Failed ${age(failure.at)} ago: ${failure.message} Next attempt: ${dateTime(failure.retryAt)}.`),

@@ -5,31 +5,14 @@ import { findDutyRole } from '@holdfast/api/client/find-duty-role'
 import { handOver } from '@holdfast/api/client/hand-over'
 import { createMessageIds } from '@holdfast/api/client/message-id'
 import type { NewOperation } from '@holdfast/api/client/outbox'
-import { features } from '@holdfast/api/contract/features'
 import type { Command } from 'commander'
-import { CommandError } from '../errors.ts'
 import { changeTimeoutMs, demandStore } from '../messages/conversation.ts'
-import { isMissingProcedure } from '../node-admin/missing-procedure.ts'
 import { remoteCommand } from '../remote.ts'
 
 export const roleCommand = (name: string, description: string): Command =>
   remoteCommand(name).description(description).argument('<role>', 'name, handle or id of the duty role')
 
-export const olderNodeError = (): CommandError =>
-  new CommandError(
-    `Duty roles, maintenance silences and follow-through need version ${features.dutyRoles}. Update the node.`,
-  )
-
-export function explainOlderNode(error: Error): never {
-  throw isMissingProcedure(error, /\b(duty\.(list|create)|silences\.list)\b/) ? olderNodeError() : error
-}
-
-export const listRoles = async (api: Api) => (await api.duty.list.query().catch(explainOlderNode)).roles
-
-/** An older node rejects the new operations and inputs without naming the required version. @throws CommandError */
-export async function demandCurrentNode(api: Api): Promise<void> {
-  await api.silences.list.query({}).catch(explainOlderNode)
-}
+export const listRoles = async (api: Api) => (await api.duty.list.query()).roles
 
 export const findRole = async (api: Api, reference: string) => findDutyRole(await listRoles(api), reference)
 

@@ -61,7 +61,7 @@ const dayTitle = (date: string): string =>
 const typedShifts = ({ shifts }: Pick<DutyCalendar, 'shifts'>) =>
   shifts.map((shift) => ({ ...shift, people: shift.people.map(({ name }) => name) }))
 
-/** A cycle has 1 line per day, to fit a terminal. @param view null at a node before 0.5.0 */
+/** A cycle has 1 line per day, to fit a terminal. */
 export function planLines({ shifts }: DutyCalendar, view: DutyPlanView | null): string[] {
   if (shifts.length > 0 || !view?.plan?.rows[0]) return typedShifts({ shifts }).map(formatShift)
   const { startsOn, rows } = view.plan

@@ -8,7 +8,7 @@ import { UsageError } from '../errors.ts'
 import { print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { timeZone, warn } from '../time-arguments.ts'
-import { explainOlderNode, findRole, listRoles, roleCommand } from './common.ts'
+import { findRole, listRoles, roleCommand } from './common.ts'
 import { holdersText, nextText, noteWarnings, wallTime } from './duty-text.ts'
 import { historyCommand, shiftsCommand } from './history.ts'
 import { overrideCommand } from './override.ts'
@@ -77,9 +77,7 @@ async function create(
   const { ringFirst, timeZone = localTimeZone() } = flags
   const channel = flags.channel.replace(/^#/, '')
   await using remote = await openRemote(flags)
-  const role = await remote.api.duty.create
-    .mutate({ name, channel, timeZone, ringFirst })
-    .catch(explainOlderNode)
+  const role = await remote.api.duty.create.mutate({ name, channel, timeZone, ringFirst })
   warn(timeZoneWarning(role.timeZone))
   if (flags.json) return printJson(role)
   print(`Created ${role.name} (@${role.handle}) in the time zone ${role.timeZone}.`)

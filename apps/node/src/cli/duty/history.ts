@@ -3,11 +3,8 @@
 import { addDays, dateAt, startOfDate } from '@holdfast/api/contract/date-text'
 import type { DutyCalendar, DutyPeriod } from '@holdfast/api/contract/duty'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
-import { features } from '@holdfast/api/contract/features'
 import { localTimeZone } from '@holdfast/api/contract/time-zone'
 import type { Command } from 'commander'
-import { CommandError } from '../errors.ts'
-import { isMissingProcedure } from '../node-admin/missing-procedure.ts'
 import { printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { date, durationIn } from '../time-arguments.ts'
@@ -15,9 +12,6 @@ import { findRole, roleCommand } from './common.ts'
 import { holdersText, wallTime } from './duty-text.ts'
 
 type RangeFlags = RemoteFlags & { from?: string; days: number }
-
-const olderNodeError = () =>
-  new CommandError(`This command needs version ${features.dutyHistory}. Update the node.`)
 
 export const historyCommand = (): Command =>
   roleCommand('history', 'List who was on duty, as recorded at the time.')
@@ -42,7 +36,6 @@ async function history(reference: string, flags: RangeFlags): Promise<void> {
   const { now } = await remote.api.duty.list.query()
   const { days, from = addDays(dateAt(now, role.timeZone), 1 - days) } = flags
   const calendar = await remote.api.duty.calendar.query({ role: role.id, from, days, past: true })
-  if (calendar.takeUntil === undefined) throw olderNodeError()
   printRows(pastPeriods(calendar, now), {
     json: flags.json,
     empty: `${role.name} has no recorded holders on these days.`,
@@ -68,9 +61,7 @@ function pastPeriods({ days }: DutyCalendar, now: number): DutyPeriod[] {
 async function shifts(flags: RangeFlags): Promise<void> {
   await using remote = await openRemote(flags)
   const from = flags.from === undefined ? undefined : startOfDate(flags.from, localTimeZone())
-  const found = await remote.api.duty.shifts.query({ from, days: flags.days }).catch((error: Error) => {
-    throw isMissingProcedure(error, /\bduty\.shifts\b/) ? olderNodeError() : error
-  })
+  const found = await remote.api.duty.shifts.query({ from, days: flags.days })
   printRows(found.shifts, {
     json: flags.json,
     empty: 'You have no shifts on these days.',

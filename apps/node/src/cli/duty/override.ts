@@ -9,7 +9,7 @@ import { openRemote, type RemoteFlags } from '../remote.ts'
 import { warn } from '../time-arguments.ts'
 import { findRole, roleCommand } from './common.ts'
 import { wallTime, zonedTime } from './duty-text.ts'
-import { explainMissingPlans, printDryRun } from './preview.ts'
+import { printDryRun } from './preview.ts'
 
 interface OverrideFlags extends RemoteFlags {
   from?: string
@@ -55,12 +55,9 @@ async function addOverride(
 ): Promise<void> {
   await using remote = await openRemote(flags)
   const role = await findRole(remote.api, reference)
-  // A node before 0.5.0 would ignore `replaces`, and replace the whole crew. It has no preview either.
-  if (flags.dryRun || override.replaces !== undefined) {
-    const preview = await remote.api.duty.preview
-      .mutate({ role: role.id, override })
-      .catch(explainMissingPlans)
-    if (flags.dryRun) return printDryRun(preview, role, flags)
+  if (flags.dryRun) {
+    const preview = await remote.api.duty.preview.mutate({ role: role.id, override })
+    return printDryRun(preview, role, flags)
   }
   const added = await remote.api.duty.addOverride.mutate({ role: role.id, ...override })
   for (const warning of added.timeWarnings ?? []) warn(warning)

@@ -20,7 +20,7 @@ import { date, durationIn, warn } from '../time-arguments.ts'
 import { findRole, roleCommand } from './common.ts'
 import { calendarLines, holdersText, noteWarnings, planLines, wallTime } from './duty-text.ts'
 import { readPlanFile, refuseTable } from './plan-file.ts'
-import { explainMissingPlans, loadPlan, nullAtOlderNode, previewLines, printDryRun } from './preview.ts'
+import { previewLines, printDryRun } from './preview.ts'
 import { parseShift } from './shift-text.ts'
 
 interface PlanFlags extends RemoteFlags {
@@ -107,7 +107,7 @@ async function show(reference: string, flags: RemoteFlags & { from?: string; day
   const { id } = await findRole(remote.api, reference)
   const calendar = await remote.api.duty.calendar.query({ role: id, from: flags.from, days: flags.days })
   if (flags.json) printJson(calendar)
-  else print(calendarLines(calendar, await loadPlan(remote.api, id)).join('\n'))
+  else print(calendarLines(calendar, await remote.api.duty.plan.query({ role: id })).join('\n'))
 }
 
 async function plan(reference: string, flags: PlanFlags): Promise<void> {
@@ -128,14 +128,14 @@ async function plan(reference: string, flags: PlanFlags): Promise<void> {
 
 async function printPlan(api: Api, role: DutyRoleView, { json }: PlanFlags): Promise<void> {
   const calendar = await api.duty.calendar.query({ role: role.id, days: 1 })
-  const view = calendar.shifts.length === 0 ? await loadPlan(api, role.id) : null
+  const view = calendar.shifts.length === 0 ? await api.duty.plan.query({ role: role.id }) : null
   if (!json) print(planLines(calendar, view).join('\n') || `${role.name} has no shifts.`)
   else if (calendar.shifts.length === 0 && view?.plan?.rows.length) printJson(view)
   else for (const shift of calendar.shifts) printJson(shift)
 }
 
 async function exportPlan(api: Api, { id, name }: DutyRoleView): Promise<void> {
-  const { plan, version } = await api.duty.plan.query({ role: id }).catch(explainMissingPlans)
+  const { plan, version } = await api.duty.plan.query({ role: id })
   if (plan === null)
     throw new CommandError(
       `The shifts of ${name} fit no table: their common cycle is too long, or they begin on different days. Edit them with --shift.`,
@@ -165,17 +165,13 @@ async function changePlan(api: Api, role: DutyRoleView, flags: PlanFlags): Promi
     plan: table?.plan,
     allowsGaps: flags.gaps && flags.gaps === 'intended',
   }
-  // A node before 0.5.0 would ignore the newer fields.
-  const needsPreview = table !== undefined || flags.gaps !== undefined || flags.dryRun
-  const preview = await api.duty.preview
-    .mutate(change)
-    .catch(needsPreview ? explainMissingPlans : nullAtOlderNode)
-  if (preview && table && preview.problems.length > 0) {
+  const preview = await api.duty.preview.mutate(change)
+  if (table && preview.problems.length > 0) {
     const problems = preview.problems.map((each) => ({ ...each, cell: table.cellOf(each.row, each.day) }))
     if (flags.json) printJson({ ...preview, problems })
     refuseTable(problems)
   }
-  if (preview && flags.dryRun) return printDryRun(preview, role, flags)
+  if (flags.dryRun) return printDryRun(preview, role, flags)
   const saved = await api.duty.update.mutate(change)
   if (flags.json) {
     for (const warning of saved.shiftWarnings ?? []) warn(warning)
@@ -183,6 +179,6 @@ async function changePlan(api: Api, role: DutyRoleView, flags: PlanFlags): Promi
   }
   print(`${flags.clear ? 'Cleared' : 'Saved'} the plan of ${saved.name}. On duty now: ${holdersText(saved)}.`)
   // Scripts read standard output.
-  if (preview) for (const line of [...previewLines(preview, role), ...preview.notes]) note(line)
+  for (const line of [...previewLines(preview, role), ...preview.notes]) note(line)
   noteWarnings(saved)
 }

@@ -3,7 +3,6 @@
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import { silenceLimits } from '@holdfast/api/contract/duty-limits'
 import type { Command } from 'commander'
-import { olderNodeError } from '../equipment/source.ts'
 import { CommandError } from '../errors.ts'
 import { findAlarm, locate, onAlarm, type TypedAlarm } from '../messages/find-alarm.ts'
 import type { TypedMessage } from '../messages/message-argument.ts'
@@ -30,7 +29,6 @@ async function shelvable(remote: Remote, typed: TypedAlarm) {
   const { client, channel, message } = await locate(remote, typed)
   const alarm = await findAlarm(remote.api, channel, message)
   if (alarm === undefined) throw new CommandError(`${typed.reference} has no alarm ${typed.typed}.`)
-  if (alarm.state === undefined) throw olderNodeError()
   if (alarm.shelveKey === undefined)
     throw new CommandError(
       "You cannot shelve or unshelve this alarm. Only the faults of equipment and programs can be shelved, and a channel's managers can reserve shelving for themselves.",

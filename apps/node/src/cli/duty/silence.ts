@@ -13,7 +13,7 @@ import { count, dateTime, print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { findPerson } from '../resolve.ts'
 import { duration } from '../time-arguments.ts'
-import { demandCurrentNode, explainOlderNode, siteOnlyText, submit } from './common.ts'
+import { siteOnlyText, submit } from './common.ts'
 
 interface ScopeFlags extends RemoteFlags {
   source?: string
@@ -61,7 +61,7 @@ export const silenceCommand = (): Command =>
     )
 
 export const silencesIn = async (api: Api, channel: string | undefined): Promise<SilenceView[]> =>
-  (await api.silences.list.query({ channel: channel?.replace(/^#/, '') }).catch(explainOlderNode)).silences
+  (await api.silences.list.query({ channel: channel?.replace(/^#/, '') })).silences
 
 const sourceId = async (api: Api, { source }: ScopeFlags): Promise<string | undefined> =>
   source === undefined ? undefined : (await findPerson(api, source, 'program or device')).id
@@ -79,7 +79,6 @@ async function add(reference: string, flags: ScopeFlags & { for: number; reason:
   await using remote = await openRemote(flags)
   const client = await remote.connect({ follow: () => false })
   const channel = await channelId(client, remote.api, reference)
-  await demandCurrentNode(remote.api)
   const source = await sourceId(remote.api, flags)
   const { id, pending } = await submit(client, { t: 'silence', channel, source, key, forMs, reason })
   const silence = (await silencesIn(remote.api, channel)).find((each) => each.id === id)

@@ -63,8 +63,8 @@ export function edgeCommand(): Command {
         .action(status),
     )
     .addCommand(
-      remoteCommand('line')
-        .alias('link')
+      remoteCommand('link')
+        .alias('line')
         .description(
           'Set the bandwidth limit and quotas of the link to an edge node. Without options, show them.',
         )

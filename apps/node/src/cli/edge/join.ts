@@ -14,7 +14,7 @@ interface JoinFlags {
   json?: boolean
 }
 
-/** Scripts that make members make edge nodes by the same flags; of an edge node nobody has to know its ports. */
+/** Accepted so that a script can pass the flags of `cluster join`. No other node needs the ports of an edge node. */
 const unusedPort = (flags: string) =>
   new Option(flags, 'ignored; accepted for compatibility with cluster join')
     .argParser(integer(1, 65_535))

@@ -46,8 +46,6 @@ async function users(edge: string | undefined, flags: RemoteFlags): Promise<void
 }
 
 function summary({ status, leaseHours, leaseEndsAt, users }: SiteSignIn): string {
-  if (status === 'needs-update')
-    return 'no list; this edge node and all core nodes need version 0.3.0 or later.'
   if (leaseHours === null) return 'no list; this edge node has not reported its users yet.'
   const ready = count(users.filter(({ canSignIn }) => canSignIn).length, 'user')
   const list =

@@ -6,7 +6,7 @@ import { type Command, Option } from 'commander'
 import { type Column, count, dateTime, excerpt, facts, indented, note, print, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
 import { outcomeText, ruleName } from './rule-text.ts'
-import { explainOlderNode, sourceCommand } from './source.ts'
+import { sourceCommand } from './source.ts'
 
 /** Characters of an input's text in the table. */
 const excerptLength = 80
@@ -28,7 +28,7 @@ export const inputsCommand = (): Command =>
 
 async function list(name: string, flags: RemoteFlags & { details?: true }): Promise<void> {
   await using remote = await openRemote(flags)
-  const found = await remote.api.equipment.inputs.query({ source: name }).catch(explainOlderNode)
+  const found = await remote.api.equipment.inputs.query({ source: name })
   if (flags.details && found.inputs.length > 0) print(found.inputs.map(details).join('\n\n'))
   else
     printRows(found.inputs, {

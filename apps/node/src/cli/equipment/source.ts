@@ -2,11 +2,8 @@
 import type { Api } from '@holdfast/api/client/api'
 import type { SourceRulesView } from '@holdfast/api/contract/equipment'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { features } from '@holdfast/api/contract/features'
 import type { Preset, SourceSettings } from '@holdfast/api/contract/source-rules'
 import type { Command } from 'commander'
-import { CommandError } from '../errors.ts'
-import { isMissingProcedure } from '../node-admin/missing-procedure.ts'
 import { remoteCommand } from '../remote.ts'
 
 /** Of 1 change. Each failed attempt means that someone else's change has succeeded. */
@@ -17,18 +14,11 @@ export const sourceArgumentHelp = "name of the equipment or webhook, as in 'hold
 export const sourceCommand = (name: string, description: string): Command =>
   remoteCommand(name).description(description).argument('<name>', sourceArgumentHelp)
 
-export const olderNodeError = (): CommandError =>
-  new CommandError(`This feature needs version ${features.alarmStates}. Update the node.`)
-
-export function explainOlderNode(error: Error): never {
-  throw isMissingProcedure(error, /\bequipment\.(rules|presets|inputs)\b/) ? olderNodeError() : error
-}
-
 export const readSource = (api: Api, source: string): Promise<SourceRulesView> =>
-  api.equipment.rules.query({ source }).catch(explainOlderNode)
+  api.equipment.rules.query({ source })
 
 export const readPresets = async (api: Api): Promise<Preset[]> =>
-  (await api.equipment.presets.query().catch(explainOlderNode)).presets
+  (await api.equipment.presets.query()).presets
 
 /** @param change is called again with the new settings if someone else has changed them first */
 export async function changeSource(

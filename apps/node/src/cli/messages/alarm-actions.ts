@@ -5,8 +5,6 @@ import { createMessageIds } from '@holdfast/api/client/message-id'
 import { type MessageRef, targetFields } from '@holdfast/api/client/queued'
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import { type Command, Option } from 'commander'
-import { demandCurrentNode } from '../duty/common.ts'
-import { olderNodeError } from '../equipment/source.ts'
 import { CommandError } from '../errors.ts'
 import { print, printJson } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
@@ -85,14 +83,10 @@ export async function planAction(located: Located, flags: ActionFlags): Promise<
   if (flags.endHelp && flags.seenSafe === undefined) throw new CommandError('--end-help needs --seen-safe.')
   if (flags.remind) return { t: 'remind', done: 'Reminded the recipients who have not acknowledged.' }
   if (flags.cancel) return { t: 'cancelAlarm', done: 'Cancelled the alarm.' }
-  if (flags.clear) {
-    await demandCurrentNode(located.api)
-    return { t: 'clearAlarm', done: 'Cleared the alarm.' }
-  }
+  if (flags.clear) return { t: 'clearAlarm', done: 'Cleared the alarm.' }
   if (!flags.handBack && !flags.escalate) return await planSighting(located, flags)
   const alarm = await findAlarm(located.api, located.channel, located.message)
   if (alarm === undefined) throw new CommandError('This message does not ask for acknowledgement.')
-  if (alarm.actions === undefined) throw olderNodeError()
   if (!alarm.actions.includes(flags.handBack ? 'handBack' : 'escalate')) throw notOffered(alarm, flags)
   return flags.handBack
     ? { t: 'handBackAlarm', done: 'Handed back the alarm. It rings again, with a new deadline.' }
@@ -110,14 +104,13 @@ async function planSighting({ api, channel, message }: Located, flags: ActionFla
   const name = (flags.seenSafe ?? flags.undoSeenSafe ?? '').replace(/^@/, '')
   const target = typeof message === 'number' ? { channel, seq: message } : { channel, ...message }
   const { alarm, recipients } = await api.alarms.recipients.query(target)
-  if (alarm.actions === undefined) throw olderNodeError()
   if (!alarm.ack.rollCall) throw new CommandError('This alarm is not a roll call.')
   if (!alarm.actions.includes('markSafe')) throw new CommandError('This roll call has ended.')
   const found = recipients.find(({ person, personId }) => person === name.toLowerCase() || personId === name)
   if (found === undefined || found.viaEscalation)
     throw new CommandError(`This roll call does not ask "${name}". 'holdfast acks' lists its recipients.`)
   const { personId: person, displayName, seenSafeBy, needsHelp, acknowledged } = found
-  const mark = { t: 'markSafe', person, ...(alarm.revision && { shown: alarm.revision }) } as const
+  const mark = { t: 'markSafe', person, shown: alarm.revision } as const
   if (flags.undoSeenSafe !== undefined) {
     if (seenSafeBy === undefined) throw new CommandError(`Nobody has marked ${displayName} as seen safe.`)
     return { ...mark, remove: true, done: `${displayName} is no longer marked as seen safe.` }

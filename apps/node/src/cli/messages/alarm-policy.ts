@@ -137,12 +137,12 @@ async function escalation(
     ? []
     : flags.step?.map((step) => ({ ...step, afterMs: step.afterMs ?? defaultDelayMs }))
   await using remote = await openRemote(flags)
-  const needsRules = changesRules(flags) || flags.rules || steps?.some(({ roles }) => roles)
-  const rules = needsRules ? ruleChanges(flags, rulesOf(await policyOf(remote.api, reference))) : {}
+  const asksForRules = changesRules(flags) || flags.rules || steps?.some(({ roles }) => roles)
+  const rules = changesRules(flags) ? ruleChanges(flags, await policyOf(remote.api, reference)) : {}
   const policy = await (steps === undefined && !changesRules(flags)
     ? policyOf(remote.api, reference)
     : remote.api.alarmPolicy.set.mutate({ channel: channelName(reference), steps, ...rules }))
-  const shownRules = needsRules || hasRules(policy) ? rulesOf(policy) : null
+  const shownRules = asksForRules || hasRules(policy) ? rulesOf(policy) : null
   if (!flags.rules) printSteps(policy, reference, flags)
   if (flags.json && flags.rules) printJson(rulesOf(policy))
   if (!flags.json && shownRules) print((flags.rules ? '' : '\n') + ruleLines(shownRules).join('\n'))

@@ -112,15 +112,13 @@ const figureColumns: Column<AlarmFigures>[] = [
 
 const percent = (share: number | null): string => `${(100 * (share ?? 0)).toFixed(1)} %`
 
-const prioritiesText = ({ priorities }: AlarmFigures): string | null =>
-  priorities
-    ? Object.entries(priorities)
+const prioritiesText = ({ priorities }: AlarmFigures): string =>
+Object.entries(priorities)
         .map(([name, { alarms, share }]) => `${name} ${alarms} (${percent(share)})`)
         .join(', ')
-    : null
 
 const floodLines = ({ floods }: AlarmReport): string[] =>
-  floods?.count
+  floods.count > 0
     ? [
         '',
         ...table<AlarmFlood>(floods.largest, [
@@ -133,7 +131,7 @@ const floodLines = ({ floods }: AlarmReport): string[] =>
     : []
 
 const longStandingLines = ({ longStanding }: AlarmReport): string[] =>
-  longStanding?.count
+  longStanding.count > 0
     ? [
         '',
         ...table<LongStandingFault>(longStanding.longest, [
@@ -160,8 +158,8 @@ function reportLines(report: AlarmReport): string[] {
       ['Time to acknowledge', median && `median ${median}, 90th percentile ${p90}`],
       ['Escalated', `${total.escalated} (${percent(total.escalatedShare)})`],
       ['Priorities', prioritiesText(total)],
-      ['Floods', floods ? `${floods.count} (more than 10 alarms in 10 minutes)` : null],
-      ['Long-standing faults', longStanding ? `${longStanding.count} (active for over 24 hours)` : null],
+      ['Floods', `${floods.count} (more than 10 alarms in 10 minutes)`],
+      ['Long-standing faults', `${longStanding.count} (active for over 24 hours)`],
     ]),
     ...floodLines(report),
     ...longStandingLines(report),

@@ -8,8 +8,6 @@ import {
 import { formatDeadline } from '@holdfast/api/contract/duration'
 import { type Command, Option } from 'commander'
 import { integer, names, onOrOff } from '../arguments.ts'
-import { olderNodeError } from '../duty/common.ts'
-import { olderNodeError as withoutShelvingError } from '../equipment/source.ts'
 import { UsageError } from '../errors.ts'
 import { count, facts } from '../output.ts'
 import { deadline } from '../time-arguments.ts'
@@ -26,9 +24,7 @@ export interface RuleFlags {
   rules?: true
 }
 
-type RuleName = 'ringFirst' | 'repeat' | 'clearWithinMs'
-/** A node before 0.5.0 has no shelving. */
-type Rules = Pick<AlarmPolicyView, RuleName> & { allowsShelving?: boolean }
+type Rules = Pick<AlarmPolicyView, 'ringFirst' | 'repeat' | 'clearWithinMs' | 'allowsShelving'>
 
 export const withRuleFlags = (command: Command): Command =>
   command
@@ -62,16 +58,13 @@ export const withRuleFlags = (command: Command): Command =>
 export const changesRules = ({ ringFirst, repeat, repeatAfter, clearWithin, shelving }: RuleFlags): boolean =>
   [ringFirst, repeat, repeatAfter, clearWithin, shelving].some((flag) => flag !== undefined)
 
-/** @throws CommandError if the node is older: it returns no rules, and ignores rules and role targets in a change */
 export function rulesOf({ ringFirst, repeat, clearWithinMs, allowsShelving }: AlarmPolicyView): Rules {
-  if (ringFirst === undefined) throw olderNodeError()
   return { ringFirst, repeat, clearWithinMs, allowsShelving }
 }
 
 /** @throws UsageError */
 export function ruleChanges(flags: RuleFlags, current: Rules): Pick<AlarmPolicySet, keyof Rules> {
   const { ringFirst, repeat, repeatAfter, clearWithin, shelving } = flags
-  if (shelving !== undefined && current.allowsShelving === undefined) throw withoutShelvingError()
   const times = repeat ?? current.repeat?.times
   if (repeatAfter !== undefined && !times)
     throw new UsageError('--repeat-after needs --repeat, such as --repeat 2.')
@@ -84,8 +77,8 @@ export function ruleChanges(flags: RuleFlags, current: Rules): Pick<AlarmPolicyS
   }
 }
 
-export const hasRules = ({ ringFirst, repeat, clearWithinMs, allowsShelving }: Partial<Rules>): boolean =>
-  Boolean(ringFirst?.length || repeat || clearWithinMs || allowsShelving === false)
+export const hasRules = ({ ringFirst, repeat, clearWithinMs, allowsShelving }: Rules): boolean =>
+  Boolean(ringFirst.length || repeat || clearWithinMs || !allowsShelving)
 
 export const ruleLines = ({ ringFirst, repeat, clearWithinMs, allowsShelving }: Rules): string[] =>
   facts([
@@ -97,5 +90,5 @@ export const ruleLines = ({ ringFirst, repeat, clearWithinMs, allowsShelving }: 
         : 'off',
     ],
     ['Clear within', clearWithinMs ? formatDeadline(clearWithinMs) : 'off'],
-    ['Shelving', allowsShelving === false ? 'only managers' : allowsShelving ? 'on' : null],
+    ['Shelving', allowsShelving ? 'on' : 'only managers'],
   ])

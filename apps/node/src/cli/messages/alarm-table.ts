@@ -1,5 +1,5 @@
 /** Describes alarms and their states. */
-import { type AlarmView, isUnacknowledged, stateOfView } from '@holdfast/api/contract/alarm-state'
+import { type AlarmView, isUnacknowledged } from '@holdfast/api/contract/alarm-state'
 import { formatDeadline } from '@holdfast/api/contract/duration'
 import { type Column, count, dateTime, excerpt, indented } from '../output.ts'
 
@@ -23,7 +23,7 @@ export const alarmColumns = (alarms: readonly AlarmView[]): Column<AlarmView>[] 
 
 /** An alarm that someone else has taken no longer waits for the user. A cleared one does, although it has stopped ringing. */
 function ownAnswer(alarm: AlarmView): string | null {
-  const state = stateOfView(alarm)
+  const { state } = alarm
   if (alarm.mine !== 'waiting') return alarm.mine
   if (!isUnacknowledged(state)) return null
   return alarm.standby && state === 'ringing' ? 'standby' : 'waiting'
@@ -33,7 +33,7 @@ export const onDutyText = ({ onDuty }: AlarmView): string | null => onDuty?.join
 
 /** Whether an acknowledgement would cover text that the table does not show. */
 export const hasMoreText = (alarm: AlarmView): boolean =>
-  isUnacknowledged(stateOfView(alarm)) &&
+  isUnacknowledged(alarm.state) &&
   ([...alarm.text].length > excerptLength || Boolean(alarm.earlierTexts?.length))
 
 /** The texts are indented, so that no line of theirs reads as the program's own. */
@@ -48,7 +48,6 @@ export function stateText(alarm: AlarmView): string {
   if (state === 'cleared') return `cleared, ${closed === null ? progressText(alarm) : 'unacknowledged'}`
   const cause = handedBackBy ? `handed back by ${handedBackBy.displayName}, ` : reopened ? 'reopened, ' : ''
   if (closed === null) return `ringing, ${cause}${progressText(alarm)}`
-  // A node before 0.5.0 does not tell a taken alarm from an ended one.
   if (state === 'ended') return `ended, ${closingText(alarm)}`
   const closing = state === 'taken' && alarm.ack.from === 'all' ? 'taken by everyone' : closingText(alarm)
   return closing + (reopensAt ? `, reopens ${dateTime(reopensAt)}` : '')

@@ -6,8 +6,7 @@ import {
   type TimelinePerson,
 } from '@holdfast/api/contract/alarm-timeline'
 import { type Command, InvalidArgumentError } from 'commander'
-import { CommandError, UsageError } from '../errors.ts'
-import { isMissingProcedure } from '../node-admin/missing-procedure.ts'
+import { UsageError } from '../errors.ts'
 import { dateTime, excerpt, note, print, printJson, table } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { locate, type TypedAlarm } from './find-alarm.ts'
@@ -61,10 +60,7 @@ export async function showTimeline(typed: TypedAlarm, flags: TimelineFlags): Pro
   await using remote = await openRemote(flags)
   const { channel, message } = await locate(remote, typed)
   const target = typeof message === 'number' ? { channel, seq: message } : { channel, ...message }
-  const timeline = await remote.api.alarms.timeline.query(target).catch((error: Error) => {
-    if (!isMissingProcedure(error, /\balarms\.timeline\b/)) throw error
-    throw new CommandError('This node does not record timelines. Update it to version 0.5.0 or later.')
-  })
+  const timeline = await remote.api.alarms.timeline.query(target)
   const events = flags.person === undefined ? timeline.events : eventsFor(timeline, flags.person)
   for (const line of remarks(timeline)) note(line)
   if (flags.json) for (const line of events.flatMap((each) => jsonLines(each, timeline))) printJson(line)

@@ -3,11 +3,9 @@ import type { Api } from '@holdfast/api/client/api'
 import { csvLines } from '@holdfast/api/client/csv-lines'
 import type { AlarmRecipient, AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { UnreachableQuery } from '@holdfast/api/contract/alarms'
-import { HoldfastError } from '@holdfast/api/contract/errors'
 import { clientIdSchema } from '@holdfast/api/contract/names'
 import { type Command, Option } from 'commander'
 import { matching, oneOf } from '../arguments.ts'
-import { demandCurrentNode } from '../duty/common.ts'
 import { CommandError } from '../errors.ts'
 import { count, dateTime, note, print, printExact, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
@@ -110,7 +108,7 @@ async function planAnswer({ api, channel, message }: Located, flags: AnswerFlags
  */
 async function revisionToAcknowledge(view: AlarmView, flags: AnswerFlags): Promise<string | undefined> {
   const isUpdated =
-    view.state !== 'ended' && ((view.revision ?? view.id) !== view.id || Boolean(view.earlierTexts?.length))
+    view.state !== 'ended' && (view.revision !== view.id || Boolean(view.earlierTexts?.length))
   if (view.state === 'ended')
     note("This alarm has already ended. 'holdfast alarms' lists the unacknowledged ones.")
   else if (view.summary) note(`These events arrived during a silence:\n${wholeText(view)}`)
@@ -165,13 +163,12 @@ function remark({
   seenSafeBy,
   viaEscalation,
   hasLeft,
-  silenced,
   standby,
 }: AlarmRecipient): string | null {
   if (needsHelp) return 'NEEDS HELP'
   if (seenSafeBy !== undefined) return `Seen safe by ${seenSafeBy}`
   if (viaEscalation) return 'took an escalation'
-  return hasLeft ? 'left or suspended' : silenced ? 'muted or quiet hours' : standby ? 'standby' : null
+  return hasLeft ? 'left or suspended' : standby ? 'standby' : null
 }
 
 function recipientsCsv(recipients: readonly AlarmRecipient[]): string {
@@ -214,19 +211,13 @@ async function listAlarms(
   flags: RemoteFlags & { all?: true; taken?: true; unacknowledged?: true },
 ): Promise<void> {
   await using remote = await openRemote(flags)
-  if (flags.taken) await demandCurrentNode(remote.api)
   const selected = flags.all ? 'all' : flags.taken ? 'taken' : 'unacknowledged'
   // Scripts rely on getting only open alarms.
   const state = selected === 'unacknowledged' && flags.json && !flags.unacknowledged ? 'open' : selected
   const channel =
     reference && (await channelId(await remote.connect({ follow: () => false }), remote.api, reference))
   const scope = channel ? { channel } : {}
-  const { alarms, total = 0 } = await remote.api.alarms.list.query({ ...scope, state }).catch((error) => {
-    // A node before 0.5.0 rejects this state. All its unacknowledged alarms are open.
-    if (state !== 'unacknowledged' || !(error instanceof HoldfastError) || error.code !== 'bad-request')
-      throw error
-    return remote.api.alarms.list.query(scope)
-  })
+  const { alarms, total = 0 } = await remote.api.alarms.list.query({ ...scope, state })
   printRows<AlarmView>(alarms, {
     json: flags.json,
     empty: emptyTexts[selected],

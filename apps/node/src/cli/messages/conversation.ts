@@ -25,7 +25,7 @@ import { WaitingEntries } from './waiting-entries.ts'
 const nameOf = ({ name, peer }: ChannelState): string | null => name ?? (peer ? `@${peer.name}` : null)
 
 /**
- * Whether the command line may refer to this channel, by `name`, `#name`, `@person` or id. Several names from 0.1.0 can match;
+ * Whether the command line may refer to this channel, by `name`, `#name`, `@person` or id. Stored names that differ only in their Unicode form all match;
  * `channelId` chooses among them.
  */
 export function isChannel(channel: ChannelState, reference: string): boolean {

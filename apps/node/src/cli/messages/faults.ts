@@ -11,8 +11,6 @@ import {
 import { priorities } from '@holdfast/api/contract/names'
 import type { Command } from 'commander'
 import { integer, oneOf } from '../arguments.ts'
-import { olderNodeError } from '../equipment/source.ts'
-import { isMissingProcedure } from '../node-admin/missing-procedure.ts'
 import { type Column, dateTime, excerpt, note, print, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { hasMoreText, stateText, wholeText } from './alarm-table.ts'
@@ -72,9 +70,7 @@ async function listFaults(reference: string | undefined, flags: FaultsFlags): Pr
     remote.api,
     { state, priority, source, text, channels },
     limit,
-  ).catch((error) => {
-    throw isMissingProcedure(error, /\balarms\.faults\b/) ? olderNodeError() : error
-  })
+  )
   const kind = state ?? 'active'
   const isFiltered = Boolean(priority ?? source ?? text)
   printRows<FaultView>(faults, {

@@ -139,7 +139,7 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
     waiting.of(to).find((each) => each.id === id && each.from === client.person?.id)
   const findStored = async (id: string): Promise<Acknowledgement | null> => {
     if (paths.length === 0 || flags.id === undefined) return null
-    // A node before 0.3.0 lacks this call, and detects the duplicate after the upload.
+    // If this call fails, the node still detects the duplicate after the upload.
     const sent = await remote.api.messages.sent.query({ channel: to, id }).catch(() => null)
     return sent && { id, channel: to, ...sent, duplicate: true }
   }

@@ -10,7 +10,7 @@ interface Flags extends RemoteFlags {
 }
 
 export function setAsideCommand(): Command {
-  return remoteCommand('set-aside')
+  return remoteCommand('undelivered')
     .argument('[id...]', 'message ids; default: all')
     .option('--program <name>', "for staff: this program's messages instead of your own")
     .addOption(new Option('--post', 'resend the messages').conflicts('discard'))
@@ -40,7 +40,7 @@ async function setAside(ids: string[], flags: Flags): Promise<void> {
         { title: 'channel', value: ({ channelTitle }) => channelTitle ?? '-' },
         {
           title: 'kind',
-          value: ({ kind = 'message', priority = 'normal' }) =>
+          value: ({ kind, priority }) =>
             priority === 'normal' ? kind : `${kind}, ${priority}`,
         },
         { title: 'reason', value: ({ reason }) => reason ?? 'the facility continued without this node' },

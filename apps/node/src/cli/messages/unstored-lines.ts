@@ -24,8 +24,9 @@ export function onUnstoredAlarm(
   })
 }
 
-/** A list of stored alarms must not look complete without these. A node before 0.4.0 lacks the query. */
+/** A list of stored alarms must not look complete without these. */
 export async function noteUnstored(api: Api, channels: readonly string[] | undefined): Promise<void> {
+  // The list is printed already, so a failed query must not fail the command.
   const { alarms, omitted } = await api.alarms.unstored.query().catch(() => ({ alarms: [], omitted: 0 }))
   for (const alarm of alarms)
     if (channels?.includes(alarm.channel) ?? true) note(unstoredLine(alarm, alarm.sender))

@@ -1,10 +1,7 @@
-import { HoldfastError } from '@holdfast/api/contract/errors'
-import { features } from '@holdfast/api/contract/features'
 import { jobState } from '@holdfast/api/contract/jobs'
 import type { Command } from 'commander'
 import { dateTime, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
-import { isMissingProcedure } from './missing-procedure.ts'
 
 export function nodeJobsCommand(): Command {
   return remoteCommand('jobs')
@@ -15,7 +12,7 @@ export function nodeJobsCommand(): Command {
 
 async function list(flags: RemoteFlags & { node?: string }): Promise<void> {
   await using remote = await openRemote(flags)
-  const jobs = await remote.api.nodeJobs.list.query({ node: flags.node }).catch(explainOldNode)
+  const jobs = await remote.api.nodeJobs.list.query({ node: flags.node })
   printRows(jobs, {
     json: flags.json,
     empty: 'The node is starting and has no jobs yet.',
@@ -26,12 +23,4 @@ async function list(flags: RemoteFlags & { node?: string }): Promise<void> {
       { title: 'error', value: ({ error }) => error },
     ],
   })
-}
-
-function explainOldNode(error: Error): never {
-  if (!isMissingProcedure(error, /nodeJobs\.list/)) throw error
-  throw new HoldfastError(
-    'conflict',
-    `The node that answered cannot list jobs. Update it to ${features.jobListing} or later.`,
-  )
 }

@@ -1,10 +1,7 @@
-import { HoldfastError } from '@holdfast/api/contract/errors'
-import { features } from '@holdfast/api/contract/features'
 import { Command } from 'commander'
 import { exitCodes } from '../errors.ts'
 import { note, print, printJson, printRows } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
-import { isMissingProcedure } from './missing-procedure.ts'
 import { reportLines } from './security-text.ts'
 
 interface NodeFlags extends RemoteFlags {
@@ -40,7 +37,7 @@ export function securityCommand(): Command {
 
 async function report(flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
-  const result = await remote.api.security.report.query().catch(explainOldNode)
+  const result = await remote.api.security.report.query()
   if (flags.json) printJson(result)
   else for (const line of reportLines(result)) print(line)
 }
@@ -48,7 +45,7 @@ async function report(flags: RemoteFlags): Promise<void> {
 async function diskKeys(flags: NodeFlags & { markSaved?: boolean }): Promise<void> {
   await using remote = await openRemote(flags)
   const { security } = remote.api
-  const { keys, unreachable } = await security.diskKeys.mutate({ node: flags.node }).catch(explainOldNode)
+  const { keys, unreachable } = await security.diskKeys.mutate({ node: flags.node })
   if (flags.json) printJson(keys)
   else
     printRows(keys, {
@@ -70,15 +67,7 @@ async function diskKeys(flags: NodeFlags & { markSaved?: boolean }): Promise<voi
 
 async function updateBootLoader(flags: NodeFlags): Promise<void> {
   await using remote = await openRemote(flags)
-  await remote.api.machine.updateBootLoader.mutate({ node: flags.node }).catch(explainOldNode)
+  await remote.api.machine.updateBootLoader.mutate({ node: flags.node })
   if (flags.json) printJson({ installed: true })
   else print('The boot loader is installed. On a UEFI machine, reboot the node to try it.')
-}
-
-function explainOldNode(error: Error): never {
-  if (!isMissingProcedure(error, /security\.(report|diskKeys)|machine\.updateBootLoader/)) throw error
-  throw new HoldfastError(
-    'conflict',
-    `The node that answered does not support this. Update it to ${features.securityReport} or later.`,
-  )
 }

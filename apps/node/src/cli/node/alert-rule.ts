@@ -12,7 +12,7 @@ import { formatDeadline } from '@holdfast/api/contract/duration'
 import { Command } from 'commander'
 import { names, oneOf } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
-import { note, print, printJson, printRows } from '../output.ts'
+import { print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { deadline, durationIn } from '../time-arguments.ts'
 
@@ -139,8 +139,6 @@ async function set(reference: string, flags: RuleFlags): Promise<void> {
   })
   const saved = previous ? rules.filter(({ id }) => id === previous.id) : rules.slice(-1)
   printRules(saved, flags)
-  if (flags.requireAck && !saved[0]?.ackWithinMs)
-    note('The rule does not ring, because the node is too old. Update it first.')
 }
 
 async function test(reference: string, flags: RemoteFlags): Promise<void> {

@@ -42,11 +42,7 @@ async function showLink(remote: Remote, { json }: RemoteFlags, refusal: unknown)
 type Disconnected = Pick<EdgeView, 'name' | 'since'>
 
 async function disconnectedEdges({ api }: Remote): Promise<Disconnected[]> {
-  const edges = await api.edges.list.query().catch((error: unknown) => {
-    // Version 0.1.0 has no edge nodes.
-    if (hasCode(error, 'not-found')) return []
-    throw error
-  })
+  const edges = await api.edges.list.query()
   // Gateways come and go with the load.
   return edges
     .filter((edge) => edge.state === 'cut' && !edge.isGateway)
@@ -82,7 +78,7 @@ function show(view: StatusView, backups: BackupStatus | null, disconnected: Disc
     ['Audit events', atHome(view.auditEvents)],
     ['Log index', view.logIndex],
     ['Data', `${bytes(view.dataBytes)}, ${bytes(view.diskFreeBytes)} of ${bytes(view.diskTotalBytes)} free`],
-    ['Disk encryption', diskEncryptionText[view.diskEncryption ?? 'unknown']],
+    ['Disk encryption', diskEncryptionText[view.diskEncryption]],
     ['Latest backup', backups && newestText(backups, view.now)],
     ['Memory', `${bytes(sample.rssBytes)}, CPU ${sample.cpuPercent.toFixed(0)} %`],
   ])

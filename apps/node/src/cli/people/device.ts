@@ -93,12 +93,8 @@ async function list(
     ...(flags.person === undefined ? {} : { person: (await findPerson(api, flags.person)).id }),
   }
   const rows = await allRows((page) => api.devices.list.query({ ...filter, ...page }))
-  // A node before version 0.3 ignores the filter.
-  const listed = flags.offline
-    ? rows.filter((row) => row.status === 'approved' && row.presence === 'offline')
-    : rows
   const code: Column<DeviceView> = { title: 'approval code', value: (row) => approvalCode(row.thumbprint) }
-  printRows(listed, {
+  printRows(rows, {
     json: flags.json,
     empty: 'No devices match.',
     columns: flags.status === 'pending' ? [...columns, code] : columns,

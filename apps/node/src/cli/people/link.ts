@@ -144,15 +144,11 @@ function printRevocation(
   { keepDevices, dryRun }: Pick<LinkFlags, 'keepDevices' | 'dryRun'>,
 ): void {
   if (linked.length === 0) return
-  if (linked.some(({ revoked }) => revoked === undefined)) {
-    note('Sessions, pagers and devices stay valid, because a core node runs an earlier version.')
-    return
-  }
   const are = dryRun ? 'would be' : 'were'
   print(`Their sessions ${are} ended.`)
   if (keepDevices)
     print(`Pagers, devices and second factors ${are} kept, unless the table lists them as revoked.`)
-  const paged = linked.filter(({ revoked }) => revoked?.pagers).map(({ personName }) => personName)
+  const paged = linked.filter(({ revoked }) => revoked.pagers).map(({ personName }) => personName)
   if (paged.length > 0)
     print(`The pagers of ${paged.join(', ')} ${are} revoked, and ring no more until they are added again.`)
 }
@@ -185,7 +181,7 @@ async function unlink(
   // All names are checked first, so that a typo unlinks nobody.
   const links = new Map<string, { name: string; provider: IdentityProvider; isLast: boolean }>()
   for (const each of names) {
-    const { id, name, providers = [] } = await findPerson(remote.api, each)
+    const { id, name, providers } = await findPerson(remote.api, each)
     if (flags.provider === undefined && providers.length > 1)
       throw new CommandError(`${name} is linked to both providers; choose one with --provider.`)
     const provider = flags.provider === undefined ? providers[0] : providerOf[flags.provider]
@@ -196,9 +192,8 @@ async function unlink(
   const unlinked = []
   for (const [personId, { name, provider, isLast }] of links) {
     const { keepDevices } = flags
-    // An earlier release returns no result.
-    const revoked = (await remote.api.identities.unlink.mutate({ personId, provider, keepDevices }))?.revoked
-    unlinked.push({ personId, provider, ...(revoked && { revoked }) })
+    const { revoked } = await remote.api.identities.unlink.mutate({ personId, provider, keepDevices })
+    unlinked.push({ personId, provider, revoked })
     const ended = ` Sessions ended.${revokedText(revoked) && ` Revoked: ${revokedText(revoked)}.`}`
     const hint = isLast ? ` To let them sign in, run: holdfast person set-password ${name}` : ''
     if (!flags.json) print(`Unlinked ${name} (${providerLabels[provider]}).${ended}${hint}`)

@@ -206,8 +206,7 @@ async function show(name: string, flags: RemoteFlags): Promise<void> {
     ['Status', isLocked(view) ? `locked until ${dateTime(view.lockedUntil ?? 0)}` : view.status],
     ['Presence', presence(view)],
     ['Added', dateTime(view.createdAt)],
-    // Nodes before 0.3.0 omit `providers`.
-    ['Sign-in', view.providers?.map((provider) => providerLabels[provider]).join(', ') || 'local'],
+    ['Sign-in', view.providers.map((provider) => providerLabels[provider]).join(', ') || 'local'],
     ['Second factors', view.factors.join(', ')],
     [
       'Older messages',

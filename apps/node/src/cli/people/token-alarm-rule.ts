@@ -1,11 +1,8 @@
-/** `holdfast token alarm-rule`: makes the input of equipment or a webhook ask for acknowledgement. */
-import type { Api } from '@holdfast/api/client/api'
 import { formatDeadline } from '@holdfast/api/contract/duration'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import type { DeviceRule } from '@holdfast/api/contract/tokens'
 import type { Command } from 'commander'
 import { oneOf } from '../arguments.ts'
-import { readPresets } from '../equipment/source.ts'
 import { UsageError } from '../errors.ts'
 import { type AckFlags, ackOf, withAckFlags } from '../messages/ack-flags.ts'
 import { print, printJson } from '../output.ts'
@@ -41,11 +38,6 @@ export function ruleOf(flags: RuleFlags): DeviceRule | null {
   return null
 }
 
-/** A node before 0.5.0 would store the rule without `keepsPriority`. @throws CommandError */
-export async function demandRuleSupport(api: Api, rule: DeviceRule | null): Promise<void> {
-  if (rule?.keepsPriority) await readPresets(api)
-}
-
 export const ruleText = ({ ack, minPriority, keepsPriority }: DeviceRule): string =>
   `${formatDeadline(ack.withinMs)}, from ${ack.from}, priority ${minPriority}${minPriority === 'urgent' ? '' : ' or higher'}${keepsPriority ? ", keeping the sender's priority" : ''}`
 
@@ -63,7 +55,6 @@ async function setRule(name: string, flags: RemoteFlags & RuleFlags & { remove?:
   if ((alarmRule === null) !== (flags.remove === true))
     throw new UsageError('Specify either --require-ack, such as --require-ack 10m, or --remove.')
   await using remote = await openRemote(flags)
-  await demandRuleSupport(remote.api, alarmRule)
   const program = await remote.api.tokens.setAlarmRule.mutate({ program: name, alarmRule })
   if (flags.json) printJson(program)
   else if (alarmRule === null) print(`Removed the alarm rule of ${program.name}.`)

@@ -4,7 +4,7 @@ import { formatDeadline } from '@holdfast/api/contract/duration'
 import { type HeartbeatView, heartbeatIntervalMs, heartbeatUrl } from '@holdfast/api/contract/heartbeats'
 import type { NewToken } from '@holdfast/api/contract/tokens'
 import { type Command, Option } from 'commander'
-import { CommandError, UsageError } from '../errors.ts'
+import { UsageError } from '../errors.ts'
 import { print, printJson } from '../output.ts'
 import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { duration } from '../time-arguments.ts'
@@ -26,12 +26,7 @@ export const heartbeatText = ({ state, expectEveryMs, site }: HeartbeatView): st
 export async function heartbeatOutput(
   { api, access }: Remote,
   { token, program: { name, heartbeat } }: NewToken,
-  { expectEvery }: HeartbeatFlags = {},
 ): Promise<{ fields: { heartbeatUrl?: string }; notes: string[] }> {
-  if (!heartbeat && expectEvery !== undefined)
-    throw new CommandError(
-      `${name} was created without a heartbeat, because the node is too old. Update it, then run holdfast token heartbeat and holdfast token rotate.`,
-    )
   if (!heartbeat) return { fields: {}, notes: [] }
   // A failure must not lose the token, which is shown only once.
   const node = await api.setup.state.query().catch(() => null)

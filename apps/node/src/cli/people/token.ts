@@ -8,14 +8,7 @@ import { matching, names } from '../arguments.ts'
 import { age, count, dateTime, print, printJson, printRows, printSecret } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { duration } from '../time-arguments.ts'
-import {
-  alarmRuleCommand,
-  demandRuleSupport,
-  type RuleFlags,
-  ruleOf,
-  ruleText,
-  withRuleFlags,
-} from './token-alarm-rule.ts'
+import { alarmRuleCommand, type RuleFlags, ruleOf, ruleText, withRuleFlags } from './token-alarm-rule.ts'
 import {
   expectEveryOption,
   type HeartbeatFlags,
@@ -108,7 +101,6 @@ async function create(
 ): Promise<void> {
   const alarmRule = ruleOf(flags)
   await using remote = await openRemote(flags)
-  await demandRuleSupport(remote.api, alarmRule)
   const { can, displayName } = flags
   const channels = flags.channels.map((channel) => channel.replace(/^#/, ''))
   const made = await remote.api.tokens.create.mutate({
@@ -120,7 +112,7 @@ async function create(
     ...(alarmRule && { alarmRule }),
     ...(displayName !== undefined && { displayName }),
   })
-  const { fields, notes } = await heartbeatOutput(remote, made, flags)
+  const { fields, notes } = await heartbeatOutput(remote, made)
   show({ ...made, ...fields }, flags, notes)
 }
 

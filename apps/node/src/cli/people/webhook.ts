@@ -84,7 +84,7 @@ async function create(
     hookAddress(node, id, token),
   )
   const [url = ''] = urls
-  const { fields, notes } = await heartbeatOutput(remote, { token, program }, flags)
+  const { fields, notes } = await heartbeatOutput(remote, { token, program })
   if (flags.json) return printJson({ url, urls, program, ...fields })
   printSecret(url, {
     before: `Requests to this URL are posted to ${channel} as ${program.name}:`,

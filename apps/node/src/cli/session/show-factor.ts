@@ -65,8 +65,7 @@ export async function showAgain(
 
 /** Whether the account has neither a local nor a directory password. */
 export async function hasOnlySingleSignOn(api: Api): Promise<boolean> {
-  // Nodes before 0.3.0 send no providers.
-  const { providers = [] } = await api.auth.me.query()
+  const { providers } = await api.auth.me.query()
   return providers.includes('oidc') && !providers.includes('ldap')
 }
 

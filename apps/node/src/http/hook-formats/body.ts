@@ -42,7 +42,7 @@ export async function decodeBody(bytes: Buffer, contentType = '', isGotify = fal
   const type = contentType.replace(/;.*/s, '').trim().toLowerCase()
   const charset = charsetOf(contentType)
   const text = decoded(bytes, charset)
-  // Case-sensitive: senders written for 0.2.0 rely on any other spelling being accepted with any body.
+  // Case-sensitive: the manual promises that any other spelling is accepted with any body.
   if (contentType.startsWith('application/json') && text.trim() !== '') {
     const value = lenientJson(text)
     if (value !== undefined)

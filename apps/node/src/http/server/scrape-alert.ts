@@ -1,4 +1,4 @@
-/** Warns when a scraper on the node's own machine is refused at /metrics. Version 0.1 served it without a token. */
+/** Warns when a scraper on the node's own machine is refused at /metrics. */
 
 import type { IncomingMessage } from 'node:http'
 import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'

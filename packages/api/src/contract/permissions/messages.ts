@@ -35,7 +35,7 @@ export interface MessageFacts {
   isClosedEscalation?: boolean
 }
 
-/** Releases before 0.5.0 stored the notices of staff access as text messages of the person who acted. */
+/** A stored notice of staff access may be a text message of the person who acted, instead of an entry of the kind `notice`. */
 export const isAccessNotice = ({ id, body }: { id: string; body: string }): boolean =>
   /^added(-\d+){2,}$/.test(id) && /^(Joined by|By) the role .* reads from here on\.$/.test(body)
 

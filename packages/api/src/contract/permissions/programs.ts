@@ -32,7 +32,7 @@ export const snmpUserRefusal = (program: Program): Refusal | null =>
         msg`${program.name} is not a device. Only a program with the ability "device" has an SNMPv3 user.`,
       )
 
-/** Programs that read are excluded, because an older edge node keeps connections from a removed address open. */
+/** Programs that read are excluded, because their open connections could outlast the removal of an address. */
 export const addressesRefusal = (program: Program): Refusal | null =>
   isDevice(program) && !program.can?.includes('read')
     ? null

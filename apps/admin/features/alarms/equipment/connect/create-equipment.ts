@@ -1,16 +1,13 @@
-import { formatDeadline } from '@holdfast/api/contract/duration'
 import { heartbeatUrl } from '@holdfast/api/contract/heartbeats'
 import type { InputKey, InputsView } from '@holdfast/api/contract/node-config'
-import { hookAddress, type NewToken, type ProgramView } from '@holdfast/api/contract/tokens'
+import { hookAddress, type ProgramView } from '@holdfast/api/contract/tokens'
 import { api } from '../../../../lib/api.ts'
-import { failureOf } from '../../../../lib/errors.ts'
 import { refreshNodeConfig } from '../../../operations/node-settings/change-setting.ts'
 import { endpointOf } from '../../inputs/input-text.ts'
 import { splitAddresses } from '../addresses.ts'
 import { type Details, slugOf } from './details-form.ts'
 import { inputOf, isListening, type Route } from './route.ts'
 
-type ProgramInput = Parameters<typeof api.tokens.create.mutate>[0]
 
 export interface Created {
   program: ProgramView
@@ -60,22 +57,11 @@ async function webhookTarget(site: string): Promise<{ origin: string; isSiteName
   return { origin: `https://${endpointOf(host, port)}`, isSiteName: siteName !== undefined }
 }
 
-/** @returns `hasRule` false: a core before 0.5.0 has refused a webhook's alarm rule, so its URL must ask for acknowledgement */
-async function createProgram(program: ProgramInput): Promise<NewToken & { hasRule: boolean }> {
-  const { alarmRule, ...withoutRule } = program
-  try {
-    return { ...(await api.tokens.create.mutate(program)), hasRule: alarmRule !== undefined }
-  } catch (error) {
-    if (!alarmRule || program.can?.includes('device') || failureOf(error).code !== 'conflict') throw error
-    return { ...(await api.tokens.create.mutate(withoutRule)), hasRule: false }
-  }
-}
-
 export async function createEquipment({ protocol, site }: Route, details: Details): Promise<Created> {
   const { title, channel, withinMs, preset } = details
   const rings = details.rings === 'yes'
   const target = protocol === 'webhook' ? await webhookTarget(site) : null
-  const { program, token, hasRule } = await createProgram({
+  const { program, token } = await api.tokens.create.mutate({
     name: slugOf(title),
     displayName: title,
     channels: [channel],
@@ -90,12 +76,11 @@ export async function createEquipment({ protocol, site }: Route, details: Detail
     await api.equipment.setRules.mutate({ source: program.id, presets: [preset] }).catch((error) => {
       presetError = error
     })
-  const query = rings && !hasRule ? `?ack=${formatDeadline(withinMs)}` : ''
   return {
     program,
     rings,
     presetError,
-    url: target && hookAddress(target.origin, channel, token) + query,
+    url: target && hookAddress(target.origin, channel, token),
     beatUrl: target && program.heartbeat ? heartbeatUrl(target.origin, token) : null,
     isSiteName: target?.isSiteName ?? false,
   }

@@ -32,7 +32,7 @@ export function SeenSafeButton({ person, position }: { person: AlarmRecipient; p
       t: 'markSafe',
       channel,
       ...targetFields(seq || { from, id }),
-      ...(revision !== undefined && { shown: revision }),
+      shown: revision,
       person: personId,
       ...fields,
     })

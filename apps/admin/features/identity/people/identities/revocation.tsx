@@ -21,8 +21,6 @@ export function revokedText(results: readonly UnlinkResult[]): string {
 }
 
 export function revocationSummary(results: readonly UnlinkResult[]): string {
-  if (results.some(({ revoked }) => revoked === undefined))
-    return t`Pagers and devices stay valid, because a core node runs an earlier version.`
   const list = revokedText(results)
   return list === '' ? t`Sessions ended. Nothing else was revoked.` : t`Sessions ended. Revoked: ${list}.`
 }
