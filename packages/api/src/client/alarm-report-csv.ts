@@ -28,9 +28,7 @@ export function alarmReportCsv(report: AlarmReport): string {
     timeZone,
     partial,
     ...priorities.map((priority) => figures.priorities[priority].share),
-    ...[floods.count, floods.alarms, longStanding.count].map((count) =>
-      figures === total ? count : null,
-    ),
+    ...[floods.count, floods.alarms, longStanding.count].map((count) => (figures === total ? count : null)),
   ]
   return csvLines([
     ['kind', 'from', 'to', 'source', 'displayName', ...figureColumns, 'timeZone', 'partial', ...laterColumns],

@@ -109,7 +109,6 @@ export interface CredentialCounts {
 }
 
 export interface UnlinkResult {
-  /** Absent while a core node runs a version that revokes nothing. */
   revoked: CredentialCounts
 }
 
@@ -122,7 +121,6 @@ export interface LinkResult {
     name: string
     displayName: string | null
     subject: string | null
-    /** As in `UnlinkResult`. */
     revoked: CredentialCounts
   }[]
   refused: { person: string; why: string }[]

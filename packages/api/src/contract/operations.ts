@@ -5,7 +5,6 @@
 
 import * as z from 'zod'
 import { dutyLimits, silenceLimits } from './duty-limits.ts'
-import type { Feature } from './features.ts'
 import { limits } from './limits.ts'
 import { clientIdSchema, idSchema, lineSchema, prioritySchema, seqSchema } from './names.ts'
 import { notifyLevels } from './preferences.ts'
@@ -131,8 +130,6 @@ export interface OperationRule {
   permission: 'read' | 'send' | 'change' | 'pin'
   /** Whose message it may act on: only the author's own, also as a manager, or anybody's. Null: it acts on none. */
   target: 'own' | 'managed' | 'any' | null
-  /** The feature that every core node must support. Absent if every version that may run in a facility does. */
-  feature?: Feature
   /** Whether an edge node queues it during an outage. */
   isQueued: boolean
   isUnread: boolean
@@ -169,7 +166,6 @@ const onAlarm = {
 const onChannel = {
   permission: 'change',
   target: null,
-  feature: 'dutyRoles',
   isQueued: true,
   isUnread: false,
   isIndexed: false,
@@ -301,14 +297,12 @@ export const operations = {
     ...onAlarm,
     schema: z.object({ t: z.literal('clearAlarm'), ...onMessage }),
     kind: 'clearance',
-    feature: 'dutyRoles',
     describe: (_, target) => `cleared the alarm of ${target}`,
   },
   handBackAlarm: {
     ...onAlarm,
     schema: z.object({ t: z.literal('handBackAlarm'), ...onMessage, shown: clientIdSchema.optional() }),
     kind: 'handback',
-    feature: 'alarmActions',
     describe: (_, target) => `handed back the alarm of ${target}`,
   },
   escalateAlarm: {
@@ -320,7 +314,6 @@ export const operations = {
       step: z.int().min(0).max(255).optional(),
     }),
     kind: 'escalation',
-    feature: 'alarmActions',
     describe: (_, target) => `escalated the alarm of ${target}`,
   },
   /** A roll call's leader answers for a person. */
@@ -336,7 +329,6 @@ export const operations = {
       remove: z.boolean().optional(),
     }),
     kind: 'sighting',
-    feature: 'alarmActions',
     describe: ({ remove }, target) =>
       `${remove === true ? 'no longer marked' : 'marked'} a person as safe in the roll call of ${target}`,
   },
@@ -345,7 +337,6 @@ export const operations = {
     ...onAlarm,
     schema: z.object({ t: z.literal('reopenAlarm'), ...onMessage }),
     kind: 'reopening',
-    feature: 'dutyRoles',
     describe: (_, target) => `reopened the alarm of ${target}`,
   },
   takeDuty: {

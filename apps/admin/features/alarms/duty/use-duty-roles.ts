@@ -11,6 +11,7 @@ export function useDutyRoles() {
   return { roles: data?.roles ?? noRoles, isLoaded: data !== undefined, error }
 }
 
-export const useOwnDuty = (): OwnDuty => useQuery(trpc.duty.mine.queryOptions()).data ?? { isOnDuty: false, current: [], next: null }
+export const useOwnDuty = (): OwnDuty =>
+  useQuery(trpc.duty.mine.queryOptions()).data ?? { isOnDuty: false, current: [], next: null }
 
 export const reloadDuty = (): Promise<void> => queryClient.invalidateQueries(trpc.duty.pathFilter())

@@ -83,9 +83,7 @@ export function ReportPage() {
         ) : (
           report && <ReportFigures report={report} />
         )}
-        {report?.total.alarms === 0 && report.longStanding.count > 0 && (
-          <LongStanding report={report} />
-        )}
+        {report?.total.alarms === 0 && report.longStanding.count > 0 && <LongStanding report={report} />}
       </div>
     </>
   )

@@ -36,11 +36,17 @@ const isCopy = (
 /** A spooled report as an alarm that nobody can answer. One that opens no alarm, such as an all-clear, counts as ended. */
 export function unstoredView(report: UnstoredAlarm, channelName: string | null | undefined): Alarm {
   const { channel, from, id, at, text, sender, rings, earlierTexts, nodeTexts } = report
-  const { priority, state = 'ended' } = report
+  const { priority, state = rings ? 'ringing' : 'ended' } = report
   return {
     ...{ channel, from, id, at, text, priority, state, ...(earlierTexts && { earlierTexts }) },
     ...(nodeTexts && { nodeTexts }),
-    ...{ key: alarmId(report), seq: 0, revision: noRevision, channelName: channelName ?? null, senderName: sender },
+    ...{
+      key: alarmId(report),
+      seq: 0,
+      revision: noRevision,
+      channelName: channelName ?? null,
+      senderName: sender,
+    },
     ...{ unstored: true, actions: [], mine: 'waiting', canManage: false, ...(!rings && { standby: true }) },
     ...{
       ack: { withinMs: 0, from: 'any' },

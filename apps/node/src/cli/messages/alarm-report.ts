@@ -113,9 +113,9 @@ const figureColumns: Column<AlarmFigures>[] = [
 const percent = (share: number | null): string => `${(100 * (share ?? 0)).toFixed(1)} %`
 
 const prioritiesText = ({ priorities }: AlarmFigures): string =>
-Object.entries(priorities)
-        .map(([name, { alarms, share }]) => `${name} ${alarms} (${percent(share)})`)
-        .join(', ')
+  Object.entries(priorities)
+    .map(([name, { alarms, share }]) => `${name} ${alarms} (${percent(share)})`)
+    .join(', ')
 
 const floodLines = ({ floods }: AlarmReport): string[] =>
   floods.count > 0

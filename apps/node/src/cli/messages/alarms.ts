@@ -158,13 +158,7 @@ function reachText({ reachable, unreachableReason = 'not-connected' }: AlarmReci
   return reachable ?? (unreachableReason === 'not-connected' ? 'no' : `no (${unreachableReason})`)
 }
 
-function remark({
-  needsHelp,
-  seenSafeBy,
-  viaEscalation,
-  hasLeft,
-  standby,
-}: AlarmRecipient): string | null {
+function remark({ needsHelp, seenSafeBy, viaEscalation, hasLeft, standby }: AlarmRecipient): string | null {
   if (needsHelp) return 'NEEDS HELP'
   if (seenSafeBy !== undefined) return `Seen safe by ${seenSafeBy}`
   if (viaEscalation) return 'took an escalation'

@@ -40,8 +40,7 @@ async function setAside(ids: string[], flags: Flags): Promise<void> {
         { title: 'channel', value: ({ channelTitle }) => channelTitle ?? '-' },
         {
           title: 'kind',
-          value: ({ kind, priority }) =>
-            priority === 'normal' ? kind : `${kind}, ${priority}`,
+          value: ({ kind, priority }) => (priority === 'normal' ? kind : `${kind}, ${priority}`),
         },
         { title: 'reason', value: ({ reason }) => reason ?? 'the facility continued without this node' },
         { title: 'text', value: ({ body }) => body },

@@ -33,8 +33,6 @@ const farewellMs = 1500
 /** Uses the global timer, because the fake timers of the tests do not replace `node:timers/promises`. */
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))
 
-type Candidate = ClusterAdmit & { publicKey: string; webKey: string }
-
 export class Members {
   private readonly core: Authority
   private readonly cluster: ClusterNode
@@ -63,22 +61,19 @@ export class Members {
     assertJoinable(value, this.cluster)
     assertOneState(this.cluster)
     // The keys of the authorities are given to nodes that vote, over the peer link, and to nobody who asks from outside.
-    const { publicKey, webKey } = value
-    if (publicKey === undefined || webKey === undefined)
-      throw new HoldfastError('bad-request', 'The new node sent no keys; update it to this version.')
     // Two requests at the same moment would both find no learner.
     if (this.admitting) throw joins('Another node')
     this.admitting = true
     try {
       await this.assertNobodyElseLearns(value)
       this.assertVotersThere(value)
-      return await this.takeIn({ ...value, publicKey, webKey }, remote)
+      return await this.takeIn(value, remote)
     } finally {
       this.admitting = false
     }
   }
 
-  private async takeIn(value: Candidate, remote: string): Promise<Admission> {
+  private async takeIn(value: ClusterAdmit, remote: string): Promise<Admission> {
     const { core } = this
     const { secret, nodeId, nodeName, publicKey, webKey: _, ...where } = value
     const key = hashOf(publicKey)
@@ -320,7 +315,7 @@ export class Members {
   }
 
   private async admission(
-    { nodeId, nodeName, address, publicKey, webKey }: Candidate,
+    { nodeId, nodeName, address, publicKey, webKey }: ClusterAdmit,
     members: readonly EtcdMember[],
   ): Promise<Admission> {
     const { core, cluster } = this

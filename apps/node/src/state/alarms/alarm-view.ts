@@ -12,7 +12,7 @@ import { canManageAlarm, observedSource, operationRefusal } from './alarm-access
 import { isWaiting, needsClearing, stateOf } from './alarm-states.ts'
 
 /** The fields of a view that are the same for every user. */
-export type SharedAlarmView = Omit<AlarmView, 'mine' | 'canManage'>
+export type SharedAlarmView = Omit<AlarmView, 'mine' | 'canManage' | 'actions'>
 
 export function alarmRefOf(directory: Directory, { id, channelNo }: Alarm): AlarmRef {
   const space = id.indexOf(' ')

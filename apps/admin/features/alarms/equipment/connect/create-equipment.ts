@@ -8,7 +8,6 @@ import { splitAddresses } from '../addresses.ts'
 import { type Details, slugOf } from './details-form.ts'
 import { inputOf, isListening, type Route } from './route.ts'
 
-
 export interface Created {
   program: ProgramView
   rings: boolean
