@@ -84,7 +84,14 @@ test('an alarm can be raised offline, and a bar shows it until it is sent or its
       )
     }
     await expect(bar('2 alarms to acknowledge')).toBeVisible()
-    const fields = { channel: office.id, from: 'p', sender: 'Boiler', at: Date.now(), rings: true }
+    const fields = {
+      channel: office.id,
+      from: 'p',
+      sender: 'Boiler',
+      at: Date.now(),
+      rings: true,
+      priority: 'urgent',
+    }
     const alarms = [1, 2, 3, 4, 5, 6].map((i) => ({ ...fields, id: `a${i}`, text: `Burner ${i} fault` }))
     inject({ t: 'unstored', alarms, omitted: 0 })
     await expect(bar('6 alarms not yet stored')).toBeVisible()

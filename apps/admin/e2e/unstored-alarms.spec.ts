@@ -20,7 +20,14 @@ test('an unstored alarm rings whole until it is silenced, and disappears when it
     send = (frame) => socket.send(frame)
   })
   const spool = (...texts: string[]) => {
-    const fields = { channel: quay.id, from: 'p', sender: 'Boiler', at: Date.now(), rings: true }
+    const fields = {
+      channel: quay.id,
+      from: 'p',
+      sender: 'Boiler',
+      at: Date.now(),
+      rings: true,
+      priority: 'urgent',
+    }
     send(
       JSON.stringify({
         t: 'unstored',

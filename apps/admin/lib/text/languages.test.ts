@@ -55,9 +55,9 @@ test.each([
   ['de', ['en-US', 'de-CH'], 'de-CH'],
   ['de', ['en-US'], 'de'],
   ['es', ['es-419'], 'es-419'],
-  [{ session: null, language: 'en' } as const, ['en-US@posix'], 'en-US'],
-  [{ session: null, language: 'en' } as const, ['fr-FR'], 'en-GB'],
-  [{ session: null, language: 'ar' } as const, ['arn-CL'], 'ar'],
+  ['en', ['en-US@posix'], 'en-US'],
+  ['en', ['fr-FR'], 'en-GB'],
+  ['ar', ['arn-CL'], 'ar'],
 ] as const)('%s in a browser for %j is formatted as %s', (language, browser, expected) =>
   expect(regionalLocale(language, browser)).toBe(expected),
 )

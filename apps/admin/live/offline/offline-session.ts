@@ -1,5 +1,3 @@
-/** Follows the session on every page: applies retention.ts, and opens the chat from the stored session before the node responds. */
-import type { Caller } from '@holdfast/api/contract/calls'
 import { matchQuery, type QueryCacheNotifyEvent } from '@tanstack/react-query'
 import { queryClient, trpc } from '../../lib/api.ts'
 import { rememberLinkedSession } from '../../lib/auth/linked-sessions.ts'
@@ -11,7 +9,13 @@ import { signedOutSession, signOutKey } from '../../lib/storage/sign-out-marker.
 import { followWipes } from '../../lib/storage/wipe.ts'
 import { finishSignOut, followSignOut } from '../sign-out/sign-out.ts'
 import { setStoreEnabled } from './message-store.ts'
-import { expireIfDue, onSessionConfirmed, onSessionRefused, removeStoredMessages } from './retention.ts'
+import {
+  expireIfDue,
+  type Me,
+  onSessionConfirmed,
+  onSessionRefused,
+  removeStoredMessages,
+} from './retention.ts'
 import { readHistory, restoredAt, restoreQueries } from './stored-history.ts'
 import { mayStore, sessionKey, storedSession } from './stored-session.ts'
 
@@ -63,7 +67,7 @@ function onQueryEvent(event: QueryCacheNotifyEvent): void {
   if (event.type !== 'updated' || !matchQuery(trpc.auth.me.pathFilter(), event.query)) return
   const { action } = event
   if (action.type === 'success' && !action.manual) {
-    const me: Caller = action.data
+    const me: Me = action.data
     if (me.sessionId !== signedOutSession()) onSessionConfirmed(me)
     else {
       reportSessionEnd('unauthenticated')

@@ -22,7 +22,7 @@ import { noteWrite, removeHistory, setStoreEnabled } from './message-store.ts'
 import { type OutboxContents, readOutbox } from './stored-outbox.ts'
 import { mayStore, type StoredSession, sessionKey, storedSession } from './stored-session.ts'
 
-type Me = Caller & { storeUntil: number | null; signedInAt: number | null }
+export type Me = Caller & { storeUntil: number | null; signedInAt: number | null }
 
 /** The outbox as it was when policy forbade storage, until the tab has taken it over. */
 let evicted: { person: string; contents: Promise<OutboxContents> } | null = null

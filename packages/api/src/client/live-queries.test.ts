@@ -7,7 +7,7 @@ import { LiveQueries } from './live-queries.ts'
 const settled = () => new Promise((resolve) => setImmediate(resolve))
 
 /** A client whose frames and HTTP calls the test answers. */
-function page({ queries = true } = {}) {
+function page() {
   const events = new Emitter<{ state: { state: ConnectionState }; result: ResultFrame }>()
   const sent: ClientFrame[] = []
   const fetches: PromiseWithResolvers<unknown>[] = []
@@ -16,7 +16,7 @@ function page({ queries = true } = {}) {
     toError: ({ message }) => new Error(message),
   })
   const socket = { on: events.on.bind(events), write: (frame: ClientFrame) => sent.push(frame) }
-  live.attach({ ...socket, state: 'idle', hello: { queries } } as never)
+  live.attach({ ...socket, state: 'idle' } as never)
   const emit = async <Name extends 'state' | 'result'>(name: Name, value: object) => {
     events.emit(name, value as never, expect.unreachable)
     await settled()

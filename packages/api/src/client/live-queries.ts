@@ -23,7 +23,7 @@ export interface Listener {
 }
 
 type Waiter = Pick<PromiseWithResolvers<unknown>, 'resolve' | 'reject'>
-type Socket = Pick<Client, 'on' | 'write' | 'state' | 'hello'>
+type Socket = Pick<Client, 'on' | 'write' | 'state'>
 
 interface Entry {
   key: string

@@ -31,7 +31,7 @@ const meanings: {
       'Asks for each channel’s last message (`last`) in `ready`. A channel without one gets a time to sort by (`activeAt`).',
     ordered: 'Stops later writes from overtaking a write that failed temporarily; see [order](#order).',
     kinds:
-      'Entry kinds that the client knows; it gets a `notice` in place of any [newer kind](compatibility.md) that it does not list.',
+      'Entry kinds that the client knows; it gets a `notice` in place of any optional kind that it does not list.',
   },
   sync: {
     id: 'Echoed in the `synced` or `error`.',

@@ -109,7 +109,8 @@ export interface CredentialCounts {
 }
 
 export interface UnlinkResult {
-  revoked: CredentialCounts
+  /** Absent if the person no longer exists. */
+  revoked?: CredentialCounts
 }
 
 export interface LinkResult {
@@ -121,7 +122,8 @@ export interface LinkResult {
     name: string
     displayName: string | null
     subject: string | null
-    revoked: CredentialCounts
+    /** As in `UnlinkResult`. */
+    revoked?: CredentialCounts
   }[]
   refused: { person: string; why: string }[]
 }

@@ -23,7 +23,9 @@ function tab(stored = new Map<string, string>()) {
     for (const listener of listeners) listener()
   }
   const spool = (...ids: string[]) =>
-    parts.emit('unstored', { alarms: ids.map((id) => ({ id, channel: 'c', from: 'ups', rings: true })) })
+    parts.emit('unstored', {
+      alarms: ids.map((id) => ({ id, channel: 'c', from: 'ups', rings: true, priority: 'urgent' })),
+    })
   const listed = () => ringer.state.items.map((item) => (item.kind === 'alarm' ? item.alarm.id : item.kind))
   return { ...parts, ringer, rings, link, setUrgent, spool, listed }
 }

@@ -9,6 +9,8 @@ export const view = (seq: number, more: Partial<AlarmView> = {}): AlarmView => (
   ...{ text: 'Fire', priority: 'urgent', ack: { withinMs: 60_000, from: 'any' }, remainingMs: 60_000 },
   ...{ recipients: 2, acknowledged: 0, takenBy: null, step: 0, grouped: 0, closed: null },
   ...{ mine: 'waiting', canManage: false, state: more.closed ? 'ended' : 'ringing' },
+  revision: `m${seq}`,
+  actions: more.closed && more.state !== 'cleared' ? [] : ['acknowledge'],
   ...more,
 })
 export const closed = { reason: 'all-clear', at: 9, by: null } as const

@@ -93,16 +93,20 @@ test('a manager is told of each further request for help, except their own', () 
 const everyone = { withinMs: 60_000, from: 'all' } as const
 const rollCall = { revision: 'm1', ack: { ...everyone, rollCall: true } } as const
 test.each<[Partial<AlarmView>, Answer[]]>([
-  [{ revision: 'm1' }, ['acknowledge']],
-  [{ ack: rollCall.ack }, ['acknowledge']],
-  [{ revision: 'm1', ack: everyone }, ['acknowledge', 'help']],
-  [rollCall, ['safe', 'help']],
-  [{ ...rollCall, mine: 'acknowledged', needsHelp: true }, ['safe']],
+  [{ actions: ['acknowledge'] }, ['acknowledge']],
+  [{ ack: everyone, actions: ['acknowledge', 'help'] }, ['acknowledge', 'help']],
+  [{ ...rollCall, actions: ['acknowledge', 'help'] }, ['safe', 'help']],
+  [{ ...rollCall, mine: 'acknowledged', needsHelp: true, actions: ['help'] }, ['safe']],
   [
-    { ...rollCall, mine: 'acknowledged', closed: { ...closed, reason: 'acknowledged', at: Date.now() } },
+    {
+      ...rollCall,
+      mine: 'acknowledged',
+      closed: { ...closed, reason: 'acknowledged', at: Date.now() },
+      actions: ['help'],
+    },
     ['help'],
   ],
-  [{ ...rollCall, closed }, []],
+  [{ ...rollCall, closed, actions: [] }, []],
 ])('the possible answers, case %#', (fields, answers) => {
   const { emit, first } = tab()
   emit('alarm', { alarm: view(1, fields) })

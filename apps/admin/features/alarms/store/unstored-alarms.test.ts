@@ -14,6 +14,7 @@ const listOf = (...texts: string[]) => ({
     text,
     at,
     rings: true,
+    priority: 'urgent',
     copy: copyOf(text),
   })),
   omitted: 0,

@@ -11,6 +11,7 @@ export function member(name: string, change: Partial<ClusterMember> = {}): Clust
     self: false,
     leader: false,
     state: 'online',
+    contact: { raft: true, link: true },
     version: '1.0.0',
     index: 10,
     durableIndex: 10,

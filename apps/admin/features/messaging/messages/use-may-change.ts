@@ -2,7 +2,7 @@
 import { isAccessNotice, messageChangeRefusal } from '@holdfast/api/contract/permissions/messages'
 import { dismissalRefusal } from '@holdfast/api/contract/permissions/sources'
 import { useLive } from '../../../live/use-messaging.tsx'
-import { joinedChannel, useUser } from '../../../session/use-permissions.ts'
+import { useUser } from '../../../session/use-permissions.ts'
 import { useAlarms } from '../../alarms/store/use-alarms.ts'
 import type { AnyMessage } from './queued.tsx'
 
@@ -23,10 +23,6 @@ export function useMayChange(action: 'edit' | 'delete', message: AnyMessage): bo
   const isKept = dismissalRefusal(user, { source }) !== null
   return useLive((state) => {
     const channel = state.channels.get(message.channel)
-    return (
-      channel !== undefined &&
-      !isKept &&
-      messageChangeRefusal(action, user, joinedChannel(channel), facts) === null
-    )
+    return channel !== undefined && !isKept && messageChangeRefusal(action, user, channel, facts) === null
   })
 }

@@ -18,6 +18,7 @@ function member(name: string, change: Partial<ClusterMember> = {}): ClusterMembe
     self: false,
     leader: false,
     state: 'online',
+    contact: { raft: true, link: true },
     version: '1.0.0',
     index: 1200,
     durableIndex: 1199,

@@ -148,7 +148,7 @@ function printRevocation(
   print(`Their sessions ${are} ended.`)
   if (keepDevices)
     print(`Pagers, devices and second factors ${are} kept, unless the table lists them as revoked.`)
-  const paged = linked.filter(({ revoked }) => revoked.pagers).map(({ personName }) => personName)
+  const paged = linked.filter(({ revoked }) => revoked?.pagers).map(({ personName }) => personName)
   if (paged.length > 0)
     print(`The pagers of ${paged.join(', ')} ${are} revoked, and ring no more until they are added again.`)
 }
@@ -193,7 +193,7 @@ async function unlink(
   for (const [personId, { name, provider, isLast }] of links) {
     const { keepDevices } = flags
     const { revoked } = await remote.api.identities.unlink.mutate({ personId, provider, keepDevices })
-    unlinked.push({ personId, provider, revoked })
+    unlinked.push({ personId, provider, ...(revoked && { revoked }) })
     const ended = ` Sessions ended.${revokedText(revoked) && ` Revoked: ${revokedText(revoked)}.`}`
     const hint = isLast ? ` To let them sign in, run: holdfast person set-password ${name}` : ''
     if (!flags.json) print(`Unlinked ${name} (${providerLabels[provider]}).${ended}${hint}`)

@@ -60,7 +60,6 @@ export class Members {
   async admit(value: ClusterAdmit, remote: string): Promise<Admission> {
     assertJoinable(value, this.cluster)
     assertOneState(this.cluster)
-    // The keys of the authorities are given to nodes that vote, over the peer link, and to nobody who asks from outside.
     // Two requests at the same moment would both find no learner.
     if (this.admitting) throw joins('Another node')
     this.admitting = true
@@ -314,6 +313,7 @@ export class Members {
     return members.every(({ learner, name }) => learner || name === nodeId || log.reports.alive(name))
   }
 
+  /** Only certificates for the node's own keys. The keys of the authorities are given to nodes that vote, over the peer link. */
   private async admission(
     { nodeId, nodeName, address, publicKey, webKey }: ClusterAdmit,
     members: readonly EtcdMember[],

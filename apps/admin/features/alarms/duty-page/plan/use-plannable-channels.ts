@@ -2,11 +2,11 @@
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import { dutyCreateRefusal } from '@holdfast/api/contract/permissions/duty'
 import { useLive } from '../../../../live/use-messaging.tsx'
-import { joinedChannel, useUser } from '../../../../session/use-permissions.ts'
+import { useUser } from '../../../../session/use-permissions.ts'
 
 /** The channels in which the user may create a duty role. */
 export function usePlannableChannels(): ChannelState[] {
   const user = useUser()
   const channels = useLive((state) => state.channels)
-  return [...channels.values()].filter((each) => dutyCreateRefusal(user, joinedChannel(each)) === null)
+  return [...channels.values()].filter((each) => dutyCreateRefusal(user, each) === null)
 }

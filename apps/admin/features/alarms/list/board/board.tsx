@@ -137,8 +137,7 @@ function Group({ status, title, people }: { status: Status; title: string; peopl
   )
 }
 
-function reachText({ silenced, standby, reachable, unreachableReason }: AlarmRecipient): string {
-  if (silenced) return t`Muted or quiet hours`
+function reachText({ standby, reachable, unreachableReason }: AlarmRecipient): string {
   if (unreachableReason === 'sound-blocked') return t`Cannot be rung: sound is blocked`
   if (unreachableReason === 'not-responding') return t`Cannot be rung: tab is not responding`
   if (reachable === null) return t`Cannot be rung`

@@ -27,7 +27,8 @@ const columns: CsvColumns<AlarmRecipient> = {
   acknowledgedAt: (row) => csvTime(row.acknowledgedAt),
   reachable: (row) => row.reachable,
   needsHelp: (row) => row.needsHelp === true,
-  silenced: (row) => row.silenced === true,
+  // Nothing silences a recipient. The column stays, because spreadsheets refer to the later ones by position.
+  silenced: () => false,
   viaEscalation: (row) => row.viaEscalation === true,
   hasLeft: (row) => row.hasLeft === true,
   seenSafeBy: (row) => row.seenSafeBy ?? null,

@@ -49,7 +49,7 @@ const boardLimits = {
 export type { BoardAlarm }
 
 type Access = ReturnType<typeof accessTo>
-type PersonalFields = Partial<AlarmView> & Pick<AlarmView, 'text' | 'mine' | 'canManage'>
+type PersonalFields = Partial<AlarmView> & Pick<AlarmView, 'text' | 'mine' | 'canManage' | 'actions'>
 
 export interface BoardListener {
   /** @param previous undefined: the alarm is new to this node */
