@@ -25,6 +25,12 @@ it('the service is closed as far as Node and etcd allow', async () => {
   expect(await exposure(service)).toBeLessThanOrEqual(maxExposure)
 })
 
+it('systemd never stops restarting the service', () => {
+  expect(readFileSync(service, 'utf8')).toMatch(
+    /^StartLimitIntervalSec=0$.*^\[Service\]$.*^Restart=on-failure$/ms,
+  )
+})
+
 it('the measure knows an open service', async () => {
   const open = join(root, 'open.service')
   writeFileSync(open, '[Service]\nExecStart=/bin/true\n')

@@ -2,6 +2,7 @@ import { refusalOf } from '@holdfast/api/contract/access'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { type ClientFrame, type ClientFrameType, clientFrames } from '@holdfast/api/contract/frames'
 import { operations } from '@holdfast/api/contract/operations'
+import type { ErrorBoundary } from '../platform/error-boundary.ts'
 import type { Heartbeats } from '../services/alarms/heartbeats/heartbeats.ts'
 import type { SecurityEvents } from '../services/audit/security-events.ts'
 import type { Directory } from '../state/directory.ts'
@@ -30,17 +31,18 @@ export class ClientFrames {
   }
 
   /** Handles one parsed value; returns what is wrong with it, or null. */
-  handle(connection: Connection, value: unknown): Fault | null {
+  handle(connection: Connection, value: unknown, boundary: ErrorBoundary): Fault | null {
     const frame = checkFrame(value)
     if (!('t' in frame)) return frame
     try {
       this.authorize(connection, frame)
       const handler = this.o.frames[frame.t] as
-        | ((connection: Connection, frame: ClientFrame) => void)
+        | ((connection: Connection, frame: ClientFrame) => unknown)
         | undefined
       if (handler === undefined)
         throw new HoldfastError('not-found', `This node does not accept ${frame.t} frames. Use another node.`)
-      handler(connection, frame)
+      const result = handler(connection, frame)
+      if (result instanceof Promise) boundary.run(() => result)
       return null
     } catch (error) {
       if (!(error instanceof HoldfastError)) throw error

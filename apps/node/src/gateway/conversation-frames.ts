@@ -7,7 +7,7 @@ import type { Stored } from '../state/apply/entries.ts'
 import type { Directory } from '../state/directory.ts'
 import { withPlaceholders } from '../state/operations/placeholders.ts'
 import type { Connection } from './connection.ts'
-import { asRefusal, type FrameOf, type Frames } from './frames.ts'
+import type { FrameOf, Frames } from './frames.ts'
 import type { Gateway } from './gateway.ts'
 import { pendingText } from './home-notices.ts'
 import type { Typing } from './typing.ts'
@@ -29,9 +29,9 @@ export class ConversationFrames {
     mark: (connection, frame) => this.o.conversations.mark(connection, frame),
     sync: (connection, frame) => {
       this.o.lost?.heard(connection.personNo, frame)
-      this.read(connection, () => this.sync(connection, frame))
+      this.read(connection, frame.id, () => this.sync(connection, frame))
     },
-    history: (connection, frame) => this.read(connection, () => this.history(connection, frame)),
+    history: (connection, frame) => this.read(connection, frame.id, () => this.history(connection, frame)),
     typing: (connection, { channel }) =>
       this.o.typing.tell(this.o.conversations.joined(channel, connection.personNo), connection),
   }
@@ -70,14 +70,20 @@ export class ConversationFrames {
   }
 
   /** Reads of one connection run one after the other, each when the client has taken what came before. */
-  private read(connection: Connection, job: () => Promise<void>): void {
+  private read(connection: Connection, id: number | string | undefined, job: () => Promise<void>): void {
     if (connection.reads >= limits.inflightReads)
       throw new HoldfastError('busy', `At most ${limits.inflightReads} page requests can be pending.`)
     connection.reads += 1
     const previous = connection.lastRead
     const run = async (): Promise<void> => {
       if (previous) await previous
-      if (!connection.closed) await job()
+      try {
+        if (!connection.closed) await job()
+      } catch (error) {
+        const { gateway } = this.o
+        if (error instanceof HoldfastError) gateway.replies.fail(connection, error, id)
+        else gateway.boundaryOf(connection, id).fail(error)
+      }
       connection.reads -= 1
       if (connection.reads === 0) connection.lastRead = null
     }
@@ -91,31 +97,23 @@ export class ConversationFrames {
 
   /** Sends pages of everything after the client's newest sequences, one channel after the other, then `synced`. */
   private async sync(connection: Connection, { since, id }: FrameOf<'sync'>): Promise<void> {
-    try {
+    await connection.drained()
+    for await (const page of this.o.conversations.missed(connection.personNo, since)) {
+      this.answer(connection, pageText(connection, page))
       await connection.drained()
-      for await (const page of this.o.conversations.missed(connection.personNo, since)) {
-        this.answer(connection, pageText(connection, page))
-        await connection.drained()
-        if (connection.closed) return
-      }
-      connection.send(id === undefined ? { t: 'synced' } : { t: 'synced', id })
-    } catch (error) {
-      this.o.gateway.replies.fail(connection, asRefusal(error), id)
+      if (connection.closed) return
     }
+    connection.send(id === undefined ? { t: 'synced' } : { t: 'synced', id })
   }
 
   private async history(
     connection: Connection,
     { id, channel, before, after, limit = 50, unreadUrgent }: FrameOf<'history'>,
   ): Promise<void> {
-    try {
-      await connection.drained()
-      const range = { before, after, limit, unreadUrgent }
-      const page = await this.o.conversations.page(connection.personNo, channel, range)
-      this.answer(connection, pageText(connection, page, id))
-    } catch (error) {
-      this.o.gateway.replies.fail(connection, asRefusal(error), id)
-    }
+    await connection.drained()
+    const range = { before, after, limit, unreadUrgent }
+    const page = await this.o.conversations.page(connection.personNo, channel, range)
+    this.answer(connection, pageText(connection, page, id))
   }
 }
 

@@ -1,5 +1,6 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { type ClientFrame, type ClientFrameType, clientFrames } from '@holdfast/api/contract/frames'
+import { isTooDeep, tooDeep } from '@holdfast/api/contract/json-depth'
 import { limits } from '@holdfast/api/contract/limits'
 import { allowed, type Role } from '@holdfast/api/contract/policy'
 import type { RawData } from 'ws'
@@ -16,9 +17,12 @@ export interface Fault {
 
 export type FrameOf<Type extends ClientFrameType> = Extract<ClientFrame, { t: Type }>
 
-/** What is done with each type of frame; a HoldfastError that is thrown becomes the client's answer. */
+/**
+ * What is done with each type of frame; a HoldfastError that is thrown becomes the client's answer. An asynchronous handler returns its
+ * promise, so that the gateway's error boundary sees a rejection.
+ */
 export type Frames = {
-  readonly [Type in ClientFrameType]?: (connection: Connection, frame: FrameOf<Type>) => void
+  readonly [Type in ClientFrameType]?: (connection: Connection, frame: FrameOf<Type>) => unknown
 }
 
 /** The frames of one WebSocket message, or why it is none: text, JSON, an object or a bounded array. */
@@ -49,6 +53,7 @@ export function checkFrame(value: unknown): ClientFrame | Fault {
       counts: true,
     }
   }
+  if (isTooDeep(value)) return { error: tooDeep(), id: frameId(value), counts: true }
   const parsed = schemas[type as ClientFrameType].safeParse(value)
   if (parsed.success) return parsed.data
   const [issue] = parsed.error.issues
@@ -72,14 +77,7 @@ export const listens = (person: Pick<PersonRecord, 'role' | 'can'>): boolean =>
 
 /** The id by which the client knows its frame, if it has a sane one. */
 export function frameId(value: unknown): number | string | undefined {
-  const id = (value as { id?: unknown }).id
+  const id = (value as { id?: unknown } | null | undefined)?.id
   if (typeof id === 'number' && Number.isSafeInteger(id)) return id
   return typeof id === 'string' && id.length <= limits.clientIdLength ? id : undefined
-}
-
-/** What a client is told of an error that is not meant for it. */
-export function asRefusal(error: unknown): HoldfastError {
-  return error instanceof HoldfastError
-    ? error
-    : new HoldfastError('internal', 'Internal error. See the node log.', { cause: error })
 }

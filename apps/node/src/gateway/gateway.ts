@@ -15,6 +15,7 @@ import type { Listeners } from '../data/changes.ts'
 import type { Part, Status } from '../data/part.ts'
 import type { Home } from '../data/standing.ts'
 import type { Clock } from '../platform/clock.ts'
+import { ErrorBoundary } from '../platform/error-boundary.ts'
 import { Job } from '../platform/jobs/job.ts'
 import type { Logger } from '../platform/logger.ts'
 import type { Metrics } from '../platform/metrics.ts'
@@ -33,7 +34,7 @@ import { tellMembership, tellReceipt } from './channel-frames.ts'
 import { ClientFrames } from './client-frames.ts'
 import { Connection, type SocketMeta, textFrame } from './connection.ts'
 import { FanOut } from './fan-out.ts'
-import { type Frames, parseFrames } from './frames.ts'
+import { type Frames, frameId, parseFrames } from './frames.ts'
 import { lineNotice, queuedEntryListeners, tellPending } from './home-notices.ts'
 import { Pace } from './pace.ts'
 import { PresenceFeed } from './presence-feed.ts'
@@ -254,7 +255,9 @@ export class Gateway implements Part {
     if (home !== null && !home.state.isLive) connection.send(lineNotice(home.state))
     // What the client asks for is answered behind it.
     if (home !== null && home.state.waiting > 0)
-      connection.lastRead = tellPending(connection, home, this.options.directory)
+      connection.lastRead = tellPending(connection, home, this.options.directory).catch((error: unknown) =>
+        this.boundaryOf(connection).fail(error),
+      )
   }
 
   get home(): Home | null {
@@ -278,9 +281,24 @@ export class Gateway implements Part {
     this.drop(connection)
   }
 
+  /** An unexpected error closes only this connection, after answering the frame `id`. The client reconnects. */
+  boundaryOf(connection: Connection, id?: number | string): ErrorBoundary {
+    const context = { transport: 'client', remote: connection.meta.remote, person: connection.personId }
+    return new ErrorBoundary(this.options.logger, context, () => {
+      const error = new HoldfastError('internal', 'Internal error. See the node log.')
+      connection.isSentAway = true
+      if (!connection.closed) this.replies.fail(connection, error, id)
+      this.close(connection, closeCodes.internalError, error.message)
+    })
+  }
+
   private receive(socket: WebSocket, data: RawData, isBinary: boolean): void {
     const connection = this.bySocket.get(socket)
     if (connection === undefined || connection.closed) return
+    this.boundaryOf(connection).run(() => this.read(connection, data, isBinary))
+  }
+
+  private read(connection: Connection, data: RawData, isBinary: boolean): void {
     connection.lastHeardAt = this.options.clock.monotonic()
     connection.pinged = false
     connection.probe?.heard(connection.lastHeardAt)
@@ -311,11 +329,17 @@ export class Gateway implements Part {
     let isHeld = false
     let isOver = false
     const { personId, meta } = connection
-    this.options.slices.each(personId || meta.remote, frames, (frame) => this.handle(connection, frame), {
+    // Later slices run outside the boundary of `receive`, and an error must not unwind through the queue that other connections share.
+    const handle = (frame: unknown) => {
+      const boundary = this.boundaryOf(connection, frameId(frame))
+      boundary.run(() => this.handle(connection, frame, boundary))
+    }
+    this.options.slices.each(personId || meta.remote, frames, handle, {
       rest: () => (personId && !connection.isSentAway ? this.options.budgets.step(personId, 'frame') : 0),
       done: () => {
         isOver = true
-        if (connection.wantsPresence) this.presenceFeed.send(connection)
+        if (connection.wantsPresence)
+          this.boundaryOf(connection).run(() => this.presenceFeed.send(connection))
         if (isHeld) connection.release()
       },
     })
@@ -324,12 +348,12 @@ export class Gateway implements Part {
     connection.hold()
   }
 
-  private handle(connection: Connection, frame: unknown): void {
+  private handle(connection: Connection, frame: unknown, boundary: ErrorBoundary): void {
     // What somebody sent before they left is carried out, for as long as their connection would have been left open.
     if (connection.closed)
       connection.isSentAway ||= this.isStopped || this.options.sessions.judge(connection) !== null
     if (connection.isSentAway) return
-    const fault = this.clientFrames.handle(connection, frame)
+    const fault = this.clientFrames.handle(connection, frame, boundary)
     if (fault === null || connection.closed) return
     this.replies.fail(connection, fault.error, fault.id)
     if (!fault.counts) return

@@ -8,7 +8,7 @@ import type { ChannelViews } from '../services/messaging/channels/channel-views.
 import type { Directory } from '../state/directory.ts'
 import { knownKinds } from '../state/operations/placeholders.ts'
 import { type Connection, textFrame } from './connection.ts'
-import { asRefusal, type FrameOf, type Frames, listens, takesPart } from './frames.ts'
+import { type FrameOf, type Frames, listens, takesPart } from './frames.ts'
 import type { Gateway } from './gateway.ts'
 import { knowsPreferences, preferencesFrame } from './preference-frames.ts'
 import { SoundProbe } from './sound-probe.ts'
@@ -33,7 +33,7 @@ export class SessionFrames {
       id === undefined && connection.keepsUp()
         ? connection.sendFrame(pong)
         : connection.send({ t: 'pong', ...(id !== undefined && { id }) }),
-    auth: (connection, frame) => void this.auth(connection, frame),
+    auth: (connection, frame) => this.auth(connection, frame),
   }
   private readonly o: SessionFramesOptions
 
@@ -110,7 +110,8 @@ export class SessionFrames {
       })
       if (knowsPreferences(connection)) connection.send(preferencesFrame(this.o.channelViews, person.id))
     } catch (error) {
-      const frame = errorFrame(asRefusal(error))
+      if (!(error instanceof HoldfastError)) throw error
+      const frame = errorFrame(error)
       connection.send({ ...frame, fatal: true })
       gateway.close(connection, closeCodeOf(frame.code), frame.message)
     }

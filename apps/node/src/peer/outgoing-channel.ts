@@ -1,9 +1,12 @@
 /** The channel that this node keeps open to one other member, through every interruption. */
+
 import type { ClientRequest, IncomingMessage } from 'node:http'
 import type { createConnection } from 'node:net'
 import { WebSocket } from 'ws'
 import type { Clock } from '../platform/clock.ts'
+import { linkBoundary } from '../platform/error-boundary.ts'
 import { backoffMs } from '../platform/jobs/backoff.ts'
+import type { Logger } from '../platform/logger.ts'
 import { peerBounds } from './bounds.ts'
 import { ClockSkew } from './clock-skew.ts'
 import { faultOf, type PeerFault } from './errors.ts'
@@ -25,6 +28,7 @@ export interface OutgoingChannelOptions {
   material: () => PeerMaterial
   generation: () => string
   clock: Clock
+  logger: Logger
   /** 0 to 1, for the jitter of the back-off. */
   random: () => number
   /** The channel has opened, or frames were lost on it: the member lacks this node's state. */
@@ -103,7 +107,14 @@ export class OutgoingChannel {
       this.#ping()
       this.#options.onStale(member.nodeId)
     })
-    socket.on('message', (data) => this.#heard(parseChannelFrame(data.toString())))
+    const boundary = linkBoundary(this.#options.logger, socket, {
+      transport: 'peer link',
+      nodeId: member.nodeId,
+    })
+    socket.on(
+      'message',
+      boundary.guard((data) => this.#heard(parseChannelFrame(data.toString()))),
+    )
     socket.on('unexpected-response', (request, response) => this.#refused(request, response))
     socket.on('error', (error) => {
       this.problem ??= faultOf(error)

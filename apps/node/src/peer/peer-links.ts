@@ -2,8 +2,10 @@
  * Ephemeral messages between the members. Each opens a channel to every other one, sends on its own and receives on
  * theirs. Nothing is stored or repeated: a service whose whole state matters sends it again on `onStale`.
  */
+
 import type { RawData, WebSocket } from 'ws'
 import type { Clock } from '../platform/clock.ts'
+import { linkBoundary } from '../platform/error-boundary.ts'
 import type { Logger } from '../platform/logger.ts'
 import { peerBounds } from './bounds.ts'
 import type { PeerFault } from './errors.ts'
@@ -152,9 +154,13 @@ export class PeerLinks {
     this.#incoming.set(nodeId, incoming)
     older?.socket.terminate()
     socket.on('error', ignore)
-    socket.on('message', (data) => {
-      if (this.#incoming.get(nodeId) === incoming) this.#heard(nodeId, incoming, data)
-    })
+    const boundary = linkBoundary(this.#options.logger, socket, { transport: 'peer link', nodeId })
+    socket.on(
+      'message',
+      boundary.guard((data) => {
+        if (this.#incoming.get(nodeId) === incoming) this.#heard(nodeId, incoming, data)
+      }),
+    )
     socket.once('close', () => {
       if (this.#incoming.get(nodeId) !== incoming) return
       this.#incoming.delete(nodeId)
@@ -167,12 +173,13 @@ export class PeerLinks {
   }
 
   #open(member: PeerAddress): void {
-    const { material, generation, clock, random, onForeignGeneration, onNotMember } = this.#options
+    const { material, generation, clock, logger, random, onForeignGeneration, onNotMember } = this.#options
     const channel = new OutgoingChannel({
       member,
       material,
       generation,
       clock,
+      logger,
       random: random ?? Math.random,
       onStale: (nodeId) => {
         for (const listener of this.#staleListeners) listener(nodeId)

@@ -1,7 +1,9 @@
 /** What both sides of the peer link agree on: paths, headers, answers and frames. */
+
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { nodeTextFor, optionalNodeText } from '@holdfast/api/contract/node-text-schema'
 import * as z from 'zod'
+import { parseJson } from '../platform/parse-json.ts'
 import { peerBounds } from './bounds.ts'
 
 export const peerPaths = {
@@ -93,9 +95,5 @@ export type ChannelFrame = z.infer<typeof channelFrameSchema>
 
 /** A frame, or null when the text is none. */
 export function parseChannelFrame(text: string): ChannelFrame | null {
-  try {
-    return channelFrameSchema.safeParse(JSON.parse(text)).data ?? null
-  } catch {
-    return null
-  }
+  return channelFrameSchema.safeParse(parseJson(text)).data ?? null
 }

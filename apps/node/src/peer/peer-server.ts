@@ -15,8 +15,10 @@ import type { TLSSocket } from 'node:tls'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import type { Text } from '@holdfast/api/contract/text-fields'
 import { type WebSocket, WebSocketServer } from 'ws'
+import { ErrorBoundary } from '../platform/error-boundary.ts'
 import type { Logger } from '../platform/logger.ts'
 import { lru } from '../platform/lru.ts'
+import { parseJson } from '../platform/parse-json.ts'
 import { peerBounds } from './bounds.ts'
 import { PeerListenError } from './errors.ts'
 import {
@@ -165,8 +167,14 @@ export class PeerServer implements AsyncDisposable {
     })
     boundStrangers(server, (socket) => this.#isMember(shownBy(socket)))
     server.on('tlsClientError', (error, socket) => this.#handshakeFailed(error, socket))
-    server.on('request', (request, response) => void this.#handle(request, response))
-    server.on('upgrade', (request, socket, head) => this.#upgrade(request, socket, head))
+    const boundaryOf = ({ socket }: IncomingMessage) =>
+      new ErrorBoundary(this.#options.logger, { transport: 'peer request' }, () => socket.destroy())
+    server.on('request', (request, response) =>
+      boundaryOf(request).run(() => this.#handle(request, response)),
+    )
+    server.on('upgrade', (request, socket, head) =>
+      boundaryOf(request).run(() => this.#upgrade(request, socket, head)),
+    )
     await listen(server, host, port)
     server.on('error', (error) => this.#options.logger.error({ err: error }, 'the peer server failed'))
     this.#server = server
@@ -419,14 +427,6 @@ function readBody(request: IncomingMessage): Promise<string> {
     request.on('error', reject)
     request.on('close', () => reject(new HoldfastError('bad-request', 'The request was aborted.')))
   })
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }
 
 function answer(response: ServerResponse, value: unknown): void {

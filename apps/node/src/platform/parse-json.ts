@@ -1,8 +1,36 @@
-/** What a text from outside says; undefined: it is no JSON. */
+import { isTooDeep } from '@holdfast/api/contract/json-depth'
+import { limits } from '@holdfast/api/contract/limits'
+
+/** Parses a text from outside; undefined if it is not JSON, or is nested deeper than `limits.jsonDepth`. */
 export function parseJson(text: string): unknown {
   try {
-    return JSON.parse(text)
+    const value: unknown = JSON.parse(text)
+    return isTooDeep(value) ? undefined : value
   } catch {
     return undefined
   }
+}
+
+/**
+ * Turns each object or array that is nested deeper than `limits.jsonDepth` into a string of its source text. It is for JSON from
+ * equipment, whose alarm must keep its text, priority and key whatever else it carries. Invalid JSON stays invalid, except inside such a string.
+ */
+export function flattenDeepJson(text: string): string {
+  let flat = ''
+  let copiedTo = 0
+  let deepFrom = 0
+  let depth = 0
+  let isInString = false
+  for (let at = 0; at < text.length; at++) {
+    const character = text[at]
+    if (character === '"') isInString = !isInString
+    else if (isInString) at += character === '\\' ? 1 : 0
+    else if (character === '{' || character === '[') {
+      if (depth++ === limits.jsonDepth) deepFrom = at
+    } else if ((character === '}' || character === ']') && --depth === limits.jsonDepth) {
+      flat += text.slice(copiedTo, deepFrom) + JSON.stringify(text.slice(deepFrom, at + 1))
+      copiedTo = at + 1
+    }
+  }
+  return flat + text.slice(copiedTo)
 }

@@ -42,6 +42,7 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
   const { folder, clock, alerts } = host
   const has = (service: Service) => config.services.includes(service)
   const log = new BesideLog(link, {
+    logger: host.logger,
     clock,
     onGone: () => restart('the log process exited or requested a restart'),
   })

@@ -3,21 +3,16 @@
 import * as z from 'zod'
 import { type AlarmReport, alarmReportLimits } from './alarm-report-view.ts'
 import { type Caller, reference } from './calls.ts'
-import { dateSchema, timeZoneSchema } from './time-schemas.ts'
-
-const reportDate = dateSchema.refine(
-  (date) => date >= '1970' && date < '3000',
-  'Use a year from 1970 to 2999.',
-)
+import { rangeDateSchema, timeZoneSchema } from './time-schemas.ts'
 
 export const alarmReportQuery = z
   .object({
     /** Default: all of the caller's conversations. */
     channel: reference.optional(),
     /** The first day. Default: the period has `days` days. */
-    from: reportDate.optional(),
+    from: rangeDateSchema.optional(),
     /** The last day. Default: today. */
-    to: reportDate.optional(),
+    to: rangeDateSchema.optional(),
     /** Length of the period, instead of `from`. Default: 30. */
     days: z.int().min(1).max(alarmReportLimits.days).optional(),
     timeZone: timeZoneSchema.default('UTC'),

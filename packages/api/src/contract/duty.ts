@@ -6,7 +6,7 @@ import { dutyLimits } from './duty-limits.ts'
 import type { OwnDuty, OwnShift, OwnShiftsQuery } from './duty-shifts.ts'
 import { idSchema, lineSchema } from './names.ts'
 import type { HasTexts } from './text-fields.ts'
-import { dateSchema, timeOfDaySchema, timeZoneSchema } from './time-schemas.ts'
+import { dateSchema, rangeDateSchema, timeOfDaySchema, timeZoneSchema } from './time-schemas.ts'
 import type { ZoneWarning } from './time-zone.ts'
 
 export const weekdays = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const
@@ -118,7 +118,7 @@ export const dutyOverrideRef = dutyRef.extend({ id: idSchema })
 
 /** `from` is a day in the role's time zone, by default today. */
 export const dutyCalendarQuery = dutyRef.extend({
-  from: dateSchema.optional(),
+  from: rangeDateSchema.optional(),
   days: z.int().min(1).max(dutyLimits.calendarDays).default(7),
   /** Includes the recorded holders of the time that has passed. */
   past: z.boolean().optional(),

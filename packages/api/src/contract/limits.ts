@@ -19,6 +19,8 @@ export const limits = {
   previewChannels: 100,
   /** Newest entries of a channel that are searched for unread urgent messages. */
   urgentScanEntries: 50_000,
+  /** Levels of objects and arrays in a frame or in the input of a call. Deeper parts of JSON from equipment are kept as text. */
+  jsonDepth: 64,
   /** A tRPC request body. */
   httpBodyBytes: 1024 * 1024,
   /** Commands waiting for the log. Beyond it only people who have none waiting are taken; others get `busy`. */

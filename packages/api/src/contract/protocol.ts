@@ -11,6 +11,7 @@ export const closeCodes = {
   tooMany: 4429,
   shuttingDown: 1001,
   tooLarge: 1009,
+  internalError: 1011,
 } as const
 
 /** The kinds of entry; the database stores the index, so a new kind goes at the end. */

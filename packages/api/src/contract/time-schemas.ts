@@ -9,6 +9,12 @@ export const dateSchema = z
   .overwrite((text) => readDate(text) ?? text)
   .check(z.iso.date({ error: 'Use a date such as 2027-03-01.', abort: true }))
 
+/** The first or last day of a range that the node computes. Date arithmetic fails outside the years 0 to 9999. */
+export const rangeDateSchema = dateSchema.refine(
+  (date) => date >= '1970' && date < '3000',
+  'Use a year from 1970 to 2999.',
+)
+
 export const timeOfDaySchema = z
   .string()
   .overwrite((text) => readTimeOfDay(text) ?? text)

@@ -3,6 +3,7 @@ import { goesOnDespite, refusalOf } from '../contract/access.ts'
 import type { SignedIn } from '../contract/auth.ts'
 import type { Caller, Origin } from '../contract/calls.ts'
 import { type ErrorCode, errorStatus, HoldfastError } from '../contract/errors.ts'
+import { isTooDeep, tooDeep } from '../contract/json-depth.ts'
 import type { Action } from '../contract/policy.ts'
 import { dependsOnInput } from '../contract/results.ts'
 import type { Services } from '../contract/services.ts'
@@ -97,8 +98,13 @@ export const createCallerFactory = t.createCallerFactory
 /** Every procedure passes here. */
 const guarded = t.procedure.use(async ({ ctx, path, getRawInput, next }) => {
   await ctx.turn()
+  const readInput = async () => {
+    const raw = await getRawInput()
+    if (isTooDeep(raw)) throw toTrpcError(tooDeep())
+    return raw
+  }
   // The body of a call without a session is not even read.
-  const input = ctx.caller !== null && dependsOnInput(path) ? await getRawInput() : undefined
+  const input = ctx.caller !== null && dependsOnInput(path) ? await readInput() : undefined
   const refusal = refusalOf(path, ctx.caller, input)
   if (refusal !== null) {
     if (ctx.caller !== null && refusal.code === 'forbidden') ctx.services.security.refused(ctx.caller, path)
@@ -114,7 +120,7 @@ const guarded = t.procedure.use(async ({ ctx, path, getRawInput, next }) => {
   }
   demandCaller()
   const complete = (raw: unknown) => (ctx.completeInput ? ctx.completeInput(path, raw) : raw)
-  const result = await next({ getRawInput: () => getRawInput().finally(demandCaller).then(complete) })
+  const result = await next({ getRawInput: () => readInput().finally(demandCaller).then(complete) })
   if (!result.ok && result.error.cause instanceof HoldfastError) throw toTrpcError(result.error.cause)
   return result
 })

@@ -2,6 +2,7 @@
  * What home and an edge node say to each other, in a file that somebody carries while there is no line. The first line says whose it is;
  * each other one is a frame, sealed for its place in this file; the last one says that it is whole.
  */
+
 import { createReadStream, createWriteStream } from 'node:fs'
 import { rename } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -11,6 +12,7 @@ import { pipeline } from 'node:stream/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
+import { parseJson } from '../../platform/parse-json.ts'
 import { seal, sealingKeyOf, unseal } from '../../trust/sealed.ts'
 
 const headerSchema = z.object({
@@ -94,7 +96,7 @@ function readHeader(text: string | undefined): CourierHeader {
 /** Null: it was sealed with another key, or for another place. */
 function unsealed(key: Uint8Array, text: string, place: string): { t?: string } | null {
   try {
-    return JSON.parse(unseal(key, text, place)) as { t?: string }
+    return (parseJson(unseal(key, text, place)) as { t?: string } | undefined) ?? null
   } catch {
     return null
   }

@@ -5,8 +5,10 @@ import { type LineSettings, lineSettings } from '@holdfast/api/contract/edges'
 import { closeCodes } from '@holdfast/api/contract/frames'
 import { WebSocket } from 'ws'
 import type { Clock } from '../../platform/clock.ts'
+import { linkBoundary } from '../../platform/error-boundary.ts'
 import { backoffMs } from '../../platform/jobs/backoff.ts'
 import type { Logger } from '../../platform/logger.ts'
+import { parseJson } from '../../platform/parse-json.ts'
 import type { VersionGuard } from '../../platform/version-window.ts'
 import { refuseEdge } from '../../trust/edge-mark.ts'
 import { CoreProbe } from './core-probe.ts'
@@ -185,11 +187,18 @@ export class CoreLink {
         settings: () => this.#settings,
       })
     })
-    socket.on('message', (data, isBinary) => {
-      this.#heard()
-      if (!isBinary) this.#receive(socket, JSON.parse(String(data)) as CoreFrame)
-      else if (!streams.receive(data as Buffer)) socket.terminate()
-    })
+    const boundary = linkBoundary(this.#o.logger, socket, { transport: 'edge link', url })
+    socket.on(
+      'message',
+      boundary.guard((data, isBinary) => {
+        this.#heard()
+        if (isBinary) return streams.receive(data as Buffer) || socket.terminate()
+        const frame = parseJson(String(data))
+        if (frame === undefined)
+          throw new Error('The core sent a frame that is not JSON, or is nested too deeply.')
+        this.#receive(socket, frame as CoreFrame)
+      }),
+    )
     socket.on('pong', () => this.#heard())
     socket.on('ping', () => this.#heard())
     socket.on('error', (error) => {

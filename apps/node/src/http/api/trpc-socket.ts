@@ -5,6 +5,7 @@
  * 2. Only subscriptions run here; queries and mutations are HTTP calls, whose session is looked up for each.
  * 3. Every session is looked at again at an interval, and closed at once by closeSessions().
  */
+
 import type { IncomingMessage } from 'node:http'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -14,6 +15,7 @@ import { allowed } from '@holdfast/api/contract/policy'
 import { appRouter } from '@holdfast/api/router'
 import { type Encoder, getWSConnectionHandler } from '@trpc/server/adapters/ws'
 import type { WebSocket, WebSocketServer } from 'ws'
+import { ErrorBoundary } from '../../platform/error-boundary.ts'
 import type { Budgets } from '../../services/messaging/budgets/budgets.ts'
 import type { Credentials, HttpDependencies } from '../dependencies.ts'
 import { httpBounds } from '../limits/bounds.ts'
@@ -64,11 +66,15 @@ export class TrpcSockets {
     this.#watchers.add(watcher)
     socket.once('close', () => this.#watchers.delete(watcher))
     socket.on('message', () => chargeMessage(watcher, this.#dependencies.budgets))
+    const context = { transport: 'trpc', person: caller.personId }
+    const boundary = new ErrorBoundary(this.#dependencies.logger, context, () =>
+      socket.close(closeCodes.internalError),
+    )
     const connect = getWSConnectionHandler({
       wss: this.#server,
       router: appRouter,
       keepAlive: { enabled: true, pingMs: httpBounds.trpcPingMs, pongWaitMs: httpBounds.trpcPongWaitMs },
-      experimental_encoder: boundedEncoder(watcher, this.#dependencies.budgets),
+      experimental_encoder: boundedEncoder(watcher, this.#dependencies.budgets, boundary),
       createContext: () => ({
         services: this.#dependencies.services,
         caller,
@@ -88,6 +94,14 @@ export class TrpcSockets {
       },
     })
     connect(socket, request)
+    // The adapter adds its own listeners.
+    const listeners = socket.listeners('message')
+    socket.removeAllListeners('message')
+    for (const listener of listeners)
+      socket.on(
+        'message',
+        boundary.guard((...message) => listener.apply(socket, message)),
+      )
   }
 
   /** Closes every socket of a session that `ended` names, at once. */
@@ -122,7 +136,7 @@ export class TrpcSockets {
 }
 
 /** JSON that lets subscriptions pass and keeps their number and the socket's queue bounded. */
-function boundedEncoder(watcher: Watcher, budgets: Budgets): Encoder {
+function boundedEncoder(watcher: Watcher, budgets: Budgets, boundary: ErrorBoundary): Encoder {
   return {
     decode: (data) => {
       if (typeof data !== 'string') throw new HoldfastError('bad-request', 'Send JSON as text.')
@@ -137,7 +151,12 @@ function boundedEncoder(watcher: Watcher, budgets: Budgets): Encoder {
       forgetEnded(message, watcher)
       // A browser that does not read costs memory; it reconnects and subscribes again.
       if (watcher.socket.bufferedAmount > limits.connectionQueueBytes) watcher.socket.terminate()
-      return JSON.stringify(message)
+      // The adapter also encodes in its last `catch`, where an error would be an unhandled rejection. A closing socket sends nothing.
+      let text = ''
+      boundary.run(() => {
+        text = JSON.stringify(message)
+      })
+      return text
     },
   }
 }

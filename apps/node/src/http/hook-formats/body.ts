@@ -1,4 +1,5 @@
 /** Decodes a webhook's body by its media type and charset: JSON, a form, a multipart form or plain text. */
+
 import { isUtf8 } from 'node:buffer'
 import { MIMEType } from 'node:util'
 import { decodeText } from '@holdfast/api/client/text-file'
@@ -6,7 +7,8 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import { secrecyOf } from '../../platform/credentials/field-names.ts'
 import { redactTrailingFields } from '../../platform/credentials/redact.ts'
-import { parseJson } from '../../platform/parse-json.ts'
+import { flattenDeepJson } from '../../platform/parse-json.ts'
+import { limitFields, limitJsonFields } from './field-limit.ts'
 import { type Fields, isFields } from './notification.ts'
 
 export type Field = readonly [name: string, value: unknown]
@@ -89,9 +91,10 @@ function decoded(bytes: Buffer, charset: string | undefined): string {
 }
 
 /** Also accepts raw line breaks and tabs in strings (shell scripts), trailing commas (templates), NaN and Infinity (Python). */
-function lenientJson(text: string, parse = exactJson): unknown {
+function lenientJson(source: string, parse = exactJson): unknown {
+  const text = flattenDeepJson(source)
   const value = parse(text)
-  if (value !== undefined) return value
+  if (value !== undefined) return limitJsonFields(value)
   let isInString = false
   const escaped = text.replace(/\\.|["\n\r\t]|NaN|-?Infinity|,(?=\s*[\]}])/g, (token) => {
     if (token === '"') isInString = !isInString
@@ -99,13 +102,13 @@ function lenientJson(text: string, parse = exactJson): unknown {
     if (token === ',') return ''
     return /NaN|Infinity/.test(token) ? `"${token}"` : token
   })
-  return parse(escaped)
+  return limitJsonFields(parse(escaped))
 }
 
 /** Integers above 2^53 become strings, because rounding would merge different ids. */
 function exactJson(text: string): unknown {
-  if (!/[:,[]\s*-?\d{16}/.test(text)) return parseJson(text)
   try {
+    if (!/[:,[]\s*-?\d{16}/.test(text)) return JSON.parse(text)
     return JSON.parse(text, (_, value: unknown, context?: { source?: string }) =>
       Number.isInteger(value) && !Number.isSafeInteger(value) ? context?.source : value,
     )
@@ -139,7 +142,8 @@ const fieldPattern = new RegExp(`^(${fieldName})=(.*)$`, 'su')
 
 /** Names and undecoded values; null if the text is not a form. */
 function pairsOf(text: string): [name: string, value: string][] | null {
-  const matches = text.split(fieldSeparator).map((pair) => fieldPattern.exec(pair))
+  const pairs = limitFields(text.split(fieldSeparator), (pair) => pair.slice(0, pair.indexOf('=')))
+  const matches = pairs.map((pair) => fieldPattern.exec(pair))
   if (matches.includes(null)) return null
   return matches.map((match) => [literalValue(match?.[1] ?? ''), redactTrailingFields(match?.[2] ?? '')])
 }

@@ -369,3 +369,27 @@ test.for<[string, string, string, object]>([
     expect({ details: facts.details, decoded: facts.decoded }).toEqual(shown)
   },
 )
+
+test.each(['application/json', 'text/json'])(
+  'an alarm in %s keeps its options beside a deeply nested field',
+  async (type) => {
+    const deep = `${'['.repeat(50_000)}12345678901234567890${']'.repeat(50_000)}`
+    expect(await raw(`{"extra":${deep},"text":"Fire","priority":"urgent"}`, type)).toMatchObject({
+      text: expect.stringMatching(/^Fire/),
+      priority: 'urgent',
+    })
+  },
+)
+
+test('the text and the options count after any number of other fields', async () => {
+  const names = Array.from({ length: 20_000 }, (_, index) => `k${index}`)
+  const bodies = [
+    [`${names.join('=1&')}=1&text=Fire&priority=urgent`, form],
+    [`{"${names.join('":1,"')}":1,"text":"Fire","priority":"urgent"}`, 'text/json'],
+  ] as const
+  for (const [body, type] of bodies)
+    expect(await raw(body, type)).toMatchObject({
+      text: expect.stringMatching(/^Fire\nk0: 1\n.*\[truncated\]$/s),
+      priority: 'urgent',
+    })
+})

@@ -7,7 +7,7 @@ import { decodeText } from '@holdfast/api/client/text-file'
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import type { MessagePost } from '@holdfast/api/contract/messages'
 import type { Priority } from '@holdfast/api/contract/names'
-import { parseJson } from '../../platform/parse-json.ts'
+import { flattenDeepJson, parseJson } from '../../platform/parse-json.ts'
 import { decodeLegacyText } from '../../services/alarms/intake/legacy-text.ts'
 import { alarmFieldsOf, alarmOptionsIn, faultOf } from './alarm-options.ts'
 import { literalJson } from './body.ts'
@@ -178,7 +178,7 @@ const fieldNames = new Map(['topic', ...Object.keys(aliases)].map((name) => [nam
 
 /** Like ntfy's, the field names are case-insensitive. */
 function jsonOf(bytes: Buffer, parse: (text: string) => unknown = parseJson): Fields | undefined {
-  const value = parse(decoded(bytes))
+  const value = parse(flattenDeepJson(decoded(bytes)))
   if (!isFields(value)) return undefined
   const renamed = Object.entries(value).map(([name, each]) => [
     fieldNames.get(name.toLowerCase()) ?? name,

@@ -19,7 +19,7 @@ import {
 } from './notification.ts'
 
 /** Top-level fields that are shown first and without their names. */
-const headlines = ['title', 'subject', 'summary', 'text', 'message', 'msg', 'content', 'body']
+export const headlines = ['title', 'subject', 'summary', 'text', 'message', 'msg', 'content', 'body']
 
 export function unknownJson(value: unknown): Notification {
   const items: unknown[] = Array.isArray(value) ? value : [value]
@@ -70,8 +70,13 @@ function* lines(path: string, value: unknown, depth: number, secrecy: Secrecy = 
     if (textIn(value) !== '') yield labelled(path, shown(textIn(value)))
   } else if (depth > maxDepth) yield labelled(path, '…')
   else if (!Array.isArray(value))
-    for (const [key, child] of Object.entries(value))
-      yield* lines(path === '' ? key : `${path}.${key}`, child, depth + 1, secrecyIn(value, key, secrecy))
+    for (const key of Object.keys(value))
+      yield* lines(
+        path === '' ? key : `${path}.${key}`,
+        fieldsIn(value)[key],
+        depth + 1,
+        secrecyIn(value, key, secrecy),
+      )
   else if (value.every((each) => typeof each !== 'object')) {
     const list = value.map(shown).join(', ').trim()
     if (list !== '') yield labelled(path, list)

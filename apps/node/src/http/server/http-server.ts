@@ -7,6 +7,7 @@ import type { TLSSocket } from 'node:tls'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { closeCodes } from '@holdfast/api/contract/frames'
+import { ErrorBoundary } from '../../platform/error-boundary.ts'
 import { Job } from '../../platform/jobs/job.ts'
 import { apiPrefix, handleApi } from '../api/api.ts'
 import { handleHeartbeat, isHeartbeatPath } from '../api/heartbeat.ts'
@@ -229,23 +230,34 @@ export class HttpServer implements AsyncDisposable {
     server.on('tlsClientError', sayHttps)
     server.on('clientError', (error, socket) => this.#clientFailed(error, socket as Socket))
     const take = (request: IncomingMessage, response: ServerResponse) =>
-      inOrder(response, () => {
-        this.#open.use(request.socket, response)
-        if (request.url?.startsWith('/readyz')) handshakes.checkedHealth(request.socket)
-        this.#proxies.heard(request)
-        void this.#handle(request, response)
-      })
+      inOrder(
+        response,
+        this.#boundaryOf(request).guard(() => {
+          this.#open.use(request.socket, response)
+          if (request.url?.startsWith('/readyz')) handshakes.checkedHealth(request.socket)
+          this.#proxies.heard(request)
+          return this.#handle(request, response)
+        }),
+      )
     server.on('request', take)
     // An expectation that is not known may be ignored (RFC 9110, section 10.1.1).
     server.on('checkExpectation', take)
-    server.on('upgrade', (request, socket, head) => {
-      this.#open.use(socket)
-      this.#proxies.heard(request)
-      if (this.#pagers?.serves(pathOf(request))) void this.#pagers.upgrade(request, socket, head)
-      else this.#upgrades.handle(request, socket, head)
-    })
+    server.on('upgrade', (request, socket, head) =>
+      this.#boundaryOf(request).run(() => {
+        this.#open.use(socket)
+        this.#proxies.heard(request)
+        return this.#pagers?.serves(pathOf(request))
+          ? this.#pagers.upgrade(request, socket, head)
+          : this.#upgrades.handle(request, socket, head)
+      }),
+    )
     this.#hearProxies(server)
     return server
+  }
+
+  /** For an error that cannot be answered with status 500. */
+  #boundaryOf({ socket }: IncomingMessage): ErrorBoundary {
+    return new ErrorBoundary(this.#dependencies.logger, { transport: 'http' }, () => socket.destroy())
   }
 
   /** Whatever takes a connection takes it once its proxy has said whose it is. */

@@ -21,9 +21,6 @@ import { isForeign, isMemberPage } from './other-pages.ts'
 export const clientPath = '/client/v1'
 export const trpcSocketPath = '/trpc'
 
-/** Close code when the node itself failed (RFC 6455, section 7.4.1). */
-const internalErrorCode = 1011
-
 /** A broken frame or a lost line; ws closes the socket by itself, and the listener keeps the process alive. */
 function ignoreError(): void {}
 
@@ -88,7 +85,7 @@ export class Upgrades {
   }
 
   /** Handles the server's `upgrade` event. */
-  handle(request: IncomingMessage, socket: Duplex, head: Buffer): void {
+  async handle(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
     const path = pathOf(request)
     const { acceptEdge, others } = this.#dependencies
     const closed = this.#dependencies.closed()
@@ -106,16 +103,15 @@ export class Upgrades {
     ) {
       answerRaw(socket, 403, 'Connections from this origin are not allowed.')
     } else if (path === clientPath && others?.hasMessages) {
-      void others.upgrade(request, socket, head).then((away) => {
-        if (away) this.#clients.handleUpgrade(request, socket, head, safely(refuse(away)))
-      })
+      const away = await others.upgrade(request, socket, head)
+      if (away) this.#clients.handleUpgrade(request, socket, head, safely(refuse(away)))
     } else if (path === clientPath) {
       // The gateway says by itself why it lets nobody in: a browser shows no page the answer to a refused upgrade.
       this.#clients.handleUpgrade(request, socket, head, safely(this.#acceptClient))
     } else if (closed !== null) {
       answerRaw(socket, 503, inEnglish(closed))
     } else {
-      void this.#upgradeTrpc(request, socket, head)
+      await this.#upgradeTrpc(request, socket, head)
     }
   }
 
@@ -142,7 +138,7 @@ export class Upgrades {
       })
     } catch (error) {
       this.#dependencies.logger.error({ err: error, remote }, 'a client connection could not be accepted')
-      socket.close(internalErrorCode)
+      socket.close(closeCodes.internalError)
     }
   }
 

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { WebSocket } from 'ws'
 import type { Alerts } from '../../platform/alerts.ts'
+import { linkBoundary } from '../../platform/error-boundary.ts'
 import type { Logger } from '../../platform/logger.ts'
 import { wording } from '../../platform/texts.ts'
 import type { FacilityTime } from '../facility-time.ts'
@@ -77,12 +78,19 @@ export class BesideLog implements Log {
   #isStopping = false
 
   /** @param socket of `linkToLog` */
-  constructor(socket: WebSocket, { clock, onGone }: { clock: FacilityTime; onGone: () => void }) {
+  constructor(
+    socket: WebSocket,
+    { clock, logger, onGone }: { clock: FacilityTime; logger: Logger; onGone: () => void },
+  ) {
     this.#socket = socket
     this.#clock = clock
     this.#onGone = onGone
     socket.removeAllListeners()
-    socket.on('message', (data) => this.#heard(decode<ToBeside>(data as Buffer)))
+    const boundary = linkBoundary(logger, socket, { transport: 'worker socket' })
+    socket.on(
+      'message',
+      boundary.guard((data) => this.#heard(decode<ToBeside>(data as Buffer))),
+    )
     socket.on('error', () => {})
     socket.once('close', () => this.#gone())
     // Nobody may wait for it.

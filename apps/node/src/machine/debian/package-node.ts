@@ -8,6 +8,8 @@ const service = 'holdfast.service'
 const socket = 'holdfast-443.socket'
 /** A start takes as long as the unit allows, and no stop takes longer. */
 const startTimeoutMs = 6 * 60_000
+/** systemd restarts the daemon without limit. A version that is not serving after this many restarts has failed its trial. */
+const maxRestarts = 10
 
 /** Starts and stops the daemon together with the socket, by which any client could start it again in between. */
 export class PackageService implements NodeService {
@@ -19,7 +21,7 @@ export class PackageService implements NodeService {
   }
 
   async start(): Promise<void> {
-    // Without this, systemd refuses to start a unit that failed too often.
+    // Resets the count of restarts, and the start limit that an override of the unit may set.
     await this.#systemctl('reset-failed', service).catch(() => {})
     // The program that stopped it may be gone.
     const isEnabled = (await this.#systemctl('is-enabled', socket).catch(() => '')).trim() === 'enabled'
@@ -58,14 +60,17 @@ export class PackageNode {
   }
 
   async readiness(): Promise<NodeReadiness> {
-    const shown = await this.#run('systemctl', ['show', '--property=StatusText,ActiveState,Result', service])
+    const shown = await this.#run('systemctl', [
+      'show',
+      '--property=StatusText,ActiveState,Result,NRestarts',
+      service,
+    ])
     const port = /^StatusText=.*https:\/\/localhost:(\d+)/m.exec(shown)?.[1]
     if (port !== undefined) return await new LocalNode(this.#paths, Number(port)).readiness()
-    const [state, result] = ['ActiveState', 'Result'].map(
+    const [state, result, restarts] = ['ActiveState', 'Result', 'NRestarts'].map(
       (key) => new RegExp(`^${key}=(.*)$`, 'm').exec(shown)?.[1],
     )
-    // systemd has given it up.
-    const final = state === 'failed'
+    const final = state === 'failed' || Number(restarts) >= maxRestarts
     return { ready: false, reason: `the service is ${state ?? 'unknown'} (${result ?? 'unknown'})`, final }
   }
 }

@@ -3,7 +3,7 @@ import { createServer, type Socket } from 'node:net'
 import { createSecureContext, createServer as createTlsServer, type SecureContext } from 'node:tls'
 import type { KeyedCertificate } from '../../../trust/ca.ts'
 import { hostnamesOf } from '../../../trust/certificates.ts'
-import type { ProtocolOptions } from './protocol.ts'
+import { deviceBoundary, type ProtocolOptions } from './protocol.ts'
 
 /** Connections of all devices, and of one address. */
 export const maxConnections = { all: 2000, ofAddress: 20 } as const
@@ -38,15 +38,17 @@ export async function hearDevices(
 ): Promise<() => void> {
   /** By address, the oldest first. */
   const open = new Map<string, Set<Socket>>()
+  const boundaryOf = (socket: Socket) =>
+    deviceBoundary({ intake, logger }, 'device port', socket.remoteAddress ?? '', () => socket.destroy())
   const tls = createTlsServer(deviceTls(trust), (socket) => {
     socket.on('error', () => socket.destroy())
-    take(socket, socket.remoteAddress ?? '')
+    boundaryOf(socket).run(() => take(socket, socket.remoteAddress ?? ''))
   })
   // The TLS socket may be closed by now; only the TCP socket below it remembers the address.
   tls.on('tlsClientError', (error, socket: Socket & { _parent?: Socket }) =>
     intake.drop(socket._parent?.remoteAddress ?? '', 'malformed', `TLS handshake failed: ${error.message}`),
   )
-  const server = createServer({ keepAlive: true }, (socket) => {
+  const accept = (socket: Socket): void => {
     const address = socket.remoteAddress ?? ''
     if (!intake.knows(address)) return void socket.destroy()
     const own = (open.get(address) ?? new Set()).add(socket)
@@ -62,18 +64,22 @@ export async function hearDevices(
       if (own.size === 0) open.delete(address)
     })
     socket.on('error', () => socket.destroy())
-    socket.once('data', (first: Buffer) => {
-      socket.pause()
-      socket.unshift(first)
-      if (first[0] === tlsHandshake) {
-        tls.setSecureContext(deviceTls(trust))
-        tls.emit('connection', socket)
-        return
-      }
-      take(socket, address)
-      socket.resume()
-    })
-  })
+    socket.once(
+      'data',
+      boundaryOf(socket).guard((first: Buffer) => {
+        socket.pause()
+        socket.unshift(first)
+        if (first[0] === tlsHandshake) {
+          tls.setSecureContext(deviceTls(trust))
+          tls.emit('connection', socket)
+          return
+        }
+        take(socket, address)
+        socket.resume()
+      }),
+    )
+  }
+  const server = createServer({ keepAlive: true }, (socket) => boundaryOf(socket).run(() => accept(socket)))
   server.maxConnections = maxConnections.all
   server.on('drop', (client) =>
     intake.drop(client?.remoteAddress ?? '', 'too-many-connections', 'the port has too many connections'),

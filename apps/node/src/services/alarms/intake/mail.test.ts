@@ -3,6 +3,7 @@ import { type AddressInfo, connect } from 'node:net'
 import { text as readText } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
+import { ErrorBoundary } from '../../../platform/error-boundary.ts'
 import { alarmOfMail } from './mail-content.ts'
 import { DeviceSmtpServer } from './smtp-dialect.ts'
 
@@ -11,6 +12,8 @@ const multipart = (kind: string, ...parts: string[]) =>
   `Subject: NAS\nContent-Type: multipart/${kind}; boundary=b\n\n${parts.map((part) => `--b\n${part}\n`).join('')}--b--\n`
 const image = (base64: string) =>
   `Content-Type: image/jpeg; name="gate.jpg"\nContent-Transfer-Encoding: base64\n\n${base64}`
+
+const boundaryOf = () => new ErrorBoundary({ error: () => expect.unreachable() }, { transport: 'smtp' })
 
 test.each([
   [
@@ -87,6 +90,7 @@ test.each([
       },
     },
     (address, code) => seen.push(`${address} ${code}`),
+    boundaryOf,
   )
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const socket = connect((server.server.address() as AddressInfo).port, '127.0.0.1')
@@ -113,6 +117,7 @@ test.each([
       },
     },
     () => {},
+    boundaryOf,
   )
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const socket = connect((server.server.address() as AddressInfo).port, '127.0.0.1').setNoDelay()

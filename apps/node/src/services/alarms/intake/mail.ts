@@ -3,7 +3,7 @@ import { inEnglish, msg } from '@holdfast/api/contract/node-text'
 import type { SMTPServerDataStream, SMTPServerSession } from 'smtp-server'
 import { deviceTls, maxConnections } from './device-server.ts'
 import { alarmOfMail } from './mail-content.ts'
-import type { Protocol, ProtocolIntake } from './protocol.ts'
+import { deviceBoundary, type Protocol, type ProtocolIntake } from './protocol.ts'
 import { DeviceSmtpServer } from './smtp-dialect.ts'
 
 const mailLimits = {
@@ -24,6 +24,7 @@ const refusals = {
   unreadable: [554, 'The mail cannot be parsed.'],
   busy: [452, inEnglish(busyText)],
   notStored: [451, 'The mail could not be stored. Try again.'],
+  failed: [421, 'Internal error. Try again.'],
 } as const
 /** An idle connection keeps a stopped process alive for this long. Waiting mails are confirmed before. */
 const closeTimeoutMs = 5000
@@ -37,6 +38,8 @@ function errorOf(refusal: Refusal): Error {
 /** Mail of devices, to any address: `alarms@…` is for the channel alarms. It is accepted when it is stored or spooled; otherwise the device tries again. */
 export const takeMail: Protocol = async ({ port, host, intake, trust, logger }) => {
   const receiver = new MailReceiver(intake)
+  const boundaryOf = (address: string, end: () => void) =>
+    deviceBoundary({ intake, logger }, 'smtp', address, end)
   const server: DeviceSmtpServer = new DeviceSmtpServer(
     {
       ...deviceTls(trust),
@@ -45,23 +48,28 @@ export const takeMail: Protocol = async ({ port, host, intake, trust, logger }) 
       maxClients: maxConnections.all,
       maxRecipients: mailLimits.recipients,
       size: mailLimits.bytes,
-      onConnect: ({ remoteAddress }, done) => {
-        if (!intake.knows(remoteAddress)) return done(errorOf('unknown'))
-        const own = [...server.connections].filter((each) => each.remoteAddress === remoteAddress)
-        if (own.length > maxConnections.ofAddress) {
-          intake.drop(remoteAddress, 'too-many-connections', 'a new connection was refused')
-          return done(errorOf('connections'))
-        }
-        server.updateSecureContext(deviceTls(trust))
-        done()
-      },
+      onConnect: ({ remoteAddress }, done) =>
+        boundaryOf(remoteAddress, () => done(errorOf('failed'))).run(() => {
+          if (!intake.knows(remoteAddress)) return done(errorOf('unknown'))
+          const own = [...server.connections].filter((each) => each.remoteAddress === remoteAddress)
+          if (own.length > maxConnections.ofAddress) {
+            intake.drop(remoteAddress, 'too-many-connections', 'a new connection was refused')
+            return done(errorOf('connections'))
+          }
+          server.updateSecureContext(deviceTls(trust))
+          done()
+        }),
       onData: (stream, session, done) =>
-        void receiver.receive(stream, session).then((refusal) => done(refusal && errorOf(refusal))),
+        boundaryOf(session.remoteAddress, () => done(errorOf('failed'))).run(async () => {
+          const refusal = await receiver.receive(stream, session)
+          done(refusal && errorOf(refusal))
+        }),
     },
     (address, code, text) => {
       if (Object.values(refusals).some(([, own]) => own === text)) return
       intake.drop(address, code === 552 ? 'too-large' : 'refused-envelope', `${code} ${text}`)
     },
+    (socket) => boundaryOf(socket.remoteAddress ?? '', () => socket.destroy()),
   )
   // Such as a failed TLS handshake.
   server.on('error', (error: Error & { remoteAddress?: string }) => {
@@ -89,6 +97,7 @@ class MailReceiver {
     const chunks: Buffer[] = []
     let bytes = 0
     let isBusy = false
+    let isParsed = false
     try {
       for await (const chunk of stream as AsyncIterable<Buffer>) {
         isBusy ||=
@@ -111,11 +120,14 @@ class MailReceiver {
         Buffer.concat(chunks.splice(0)),
         envelope.mailFrom ? envelope.mailFrom.address : '',
       )
+      isParsed = true
       const to = envelope.rcptTo.map(({ address }) => address.replace(/@.*$/, ''))
       return (await this.#intake.take({ ...alarm, to, awaitsConfirmation: true }, remoteAddress))
         ? null
         : 'notStored'
     } catch (error) {
+      // The device would not repeat a mail that is refused as unreadable.
+      if (isParsed) throw error
       this.#intake.drop(remoteAddress, 'malformed', String(error))
       return 'unreadable'
     } finally {

@@ -36,3 +36,12 @@ test.each([
 ])('JSON loses no field: %s', (json, alarm) => {
   expect(alarmOfMessage('t', Buffer.from(json))).toMatchObject(alarm)
 })
+
+test('an alarm keeps its priority and key beside a deeply nested field', () => {
+  const payload = `{"text":"hot","priority":"urgent","key":"p3","extra":${'['.repeat(50_000)}${']'.repeat(50_000)}}`
+  expect(alarmOfMessage('pumps', Buffer.from(payload))).toMatchObject({
+    text: expect.stringMatching(/^pumps: hot \(key=p3, extra=\[\[/),
+    priority: 'urgent',
+    key: 'p3',
+  })
+})

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { priorities } from '@holdfast/api/contract/names'
 import { redactJson } from '../../../platform/credentials/redact.ts'
+import { flattenDeepJson } from '../../../platform/parse-json.ts'
 import { formerNameOfMessage } from '../../../upgrade/alarm-keys.ts'
 import type { Alarm } from './alarm.ts'
 
@@ -43,7 +44,7 @@ function fromJson(
 ): Pick<Alarm, 'text' | 'priority' | 'id' | 'fields' | 'key' | 'isClear'> | null {
   if (!json.trimStart().startsWith('{')) return null
   try {
-    const { text, id, ...fields } = JSON.parse(json, keepDigits) as Record<string, unknown>
+    const { text, id, ...fields } = JSON.parse(flattenDeepJson(json), keepDigits) as Record<string, unknown>
     const priority = priorities.find((each) => each === show(fields.priority ?? '').toLowerCase())
     const common = {
       priority: priority ?? 'normal',

@@ -1,10 +1,11 @@
 import type { Socket } from 'node:net'
 import { type IConnectPacket, type IPublishPacket, type Packet, parser, writeToStream } from 'mqtt-packet'
+import type { ErrorBoundary } from '../../../platform/error-boundary.ts'
 import { newId } from '../../../platform/random.ts'
 import type { Alarm } from './alarm.ts'
 import { hearDevices } from './device-server.ts'
 import { alarmOfMessage } from './mqtt-payload.ts'
-import type { Protocol, ProtocolIntake } from './protocol.ts'
+import { deviceBoundary, type Protocol, type ProtocolIntake, type ProtocolOptions } from './protocol.ts'
 
 const bounds = {
   /** A connection that sends a longer packet ends. */
@@ -18,6 +19,7 @@ const bounds = {
 /** Why something is refused or a connection ends (MQTT 5, section 2.4). */
 const reasons = {
   unsubscribed: 0x11,
+  unspecified: 0x80,
   malformed: 0x81,
   protocolError: 0x82,
   notAuthorized: 0x87,
@@ -42,10 +44,7 @@ writeToStream.cacheNumbers = false
 export const takeMqtt: Protocol = async (options) => {
   /** By address and client id: two devices may have the same one. */
   const sessions = new Map<string, Session>()
-  const end = await hearDevices(
-    options,
-    (socket, address) => new Session(socket, address, options.intake, sessions),
-  )
+  const end = await hearDevices(options, (socket, address) => new Session(socket, address, options, sessions))
   return () => {
     for (const session of sessions.values()) session.end(reasons.shuttingDown)
     end()
@@ -57,6 +56,8 @@ class Session {
   readonly #socket: Socket
   readonly #address: string
   readonly #intake: ProtocolIntake
+  readonly #options: ProtocolOptions
+  readonly #boundary: ErrorBoundary
   readonly #sessions: Map<string, Session>
   /** Of the protocol; null before CONNECT. */
   #version: number | null = null
@@ -67,13 +68,18 @@ class Session {
   #confirmed: Promise<unknown> = Promise.resolve()
   #isOver = false
 
-  constructor(socket: Socket, address: string, intake: ProtocolIntake, sessions: Map<string, Session>) {
+  constructor(socket: Socket, address: string, options: ProtocolOptions, sessions: Map<string, Session>) {
     this.#socket = socket
     this.#address = address
-    this.#intake = intake
+    this.#intake = options.intake
+    this.#options = options
+    this.#boundary = deviceBoundary(options, 'mqtt', address, () => this.end(reasons.unspecified))
     this.#sessions = sessions
     const packets = parser()
-    packets.on('packet', (packet) => this.#isOver || this.#take(packet))
+    packets.on(
+      'packet',
+      this.#boundary.guard((packet: Packet) => this.#isOver || this.#take(packet)),
+    )
     packets.on('error', (error: Error) => this.#refuse(reasons.malformed, error.message))
     let unparsedBytes = 0
     socket.on('data', (chunk: Buffer) => {
@@ -138,7 +144,12 @@ class Session {
     this.#sessions.set(key, this)
     this.#socket.on('close', () => {
       if (this.#sessions.get(key) === this) this.#sessions.delete(key)
-      if (this.#will !== null) void this.#intake.take({ ...this.#will, isWill: true }, this.#address)
+      const will = this.#will
+      // The will is posted even if the connection ended with an error.
+      if (will !== null)
+        deviceBoundary(this.#options, 'mqtt', this.#address).run(() =>
+          this.#intake.take({ ...will, isWill: true }, this.#address),
+        )
     })
     this.#send({
       cmd: 'connack',
@@ -156,17 +167,22 @@ class Session {
 
   #publish(packet: IPublishPacket): void {
     const { qos, messageId = 1 } = packet
-    const stored = this.#store(packet)
+    const stored = this.#store(packet).catch((error: unknown) => {
+      this.#boundary.fail(error)
+      return false
+    })
     if (qos === 0) return
     this.#waiting += 1
     if (this.#waiting >= bounds.waiting) this.#socket.pause()
-    this.#confirmed = Promise.all([stored, this.#confirmed]).then(([isStored]) => {
-      this.#waiting -= 1
-      if (this.#waiting < bounds.waiting) this.#socket.resume()
-      if (this.#isOver) return
-      if (isStored) this.#send({ cmd: qos === 1 ? 'puback' : 'pubrec', messageId, reasonCode: 0 })
-      else this.end(reasons.busy)
-    })
+    this.#confirmed = Promise.all([stored, this.#confirmed])
+      .then(([isStored]) => {
+        this.#waiting -= 1
+        if (this.#waiting < bounds.waiting) this.#socket.resume()
+        if (this.#isOver) return
+        if (isStored) this.#send({ cmd: qos === 1 ? 'puback' : 'pubrec', messageId, reasonCode: 0 })
+        else this.end(reasons.busy)
+      })
+      .catch((error: unknown) => this.#boundary.fail(error))
   }
 
   /** @returns whether the message may be confirmed */

@@ -1,5 +1,6 @@
 import type { EventEmitter } from 'node:events'
 import type { NodeText } from '@holdfast/api/contract/node-text'
+import { ErrorBoundary } from '../../../platform/error-boundary.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import type { Trust } from '../../../trust/files.ts'
 import type { SnmpCredentials } from '../../../trust/snmp-keys.ts'
@@ -31,3 +32,19 @@ export interface ProtocolOptions {
 
 /** One way in which devices speak: listens, and returns what ends it. */
 export type Protocol = (options: ProtocolOptions) => Promise<() => void>
+
+/**
+ * The error boundary of one connection or datagram of a device. A failure also counts as dropped input, which raises an alert.
+ * @param end closes the connection
+ */
+export function deviceBoundary(
+  { intake, logger }: { intake: Pick<ProtocolIntake, 'drop'>; logger: Pick<Logger, 'error'> },
+  transport: string,
+  address: string,
+  end?: () => void,
+): ErrorBoundary {
+  return new ErrorBoundary(logger, { transport, address }, () => {
+    end?.()
+    intake.drop(address, 'not-stored', 'internal error; see the node log')
+  })
+}

@@ -2,9 +2,11 @@
  * SMTP as devices speak it. `smtp-server` enforces RFC 5321 and has no option for most deviations, so this file overrides methods of its
  * connection class. mail.test.ts covers each of them, which guards an update of the pinned version.
  */
+
 import type { Socket } from 'node:net'
 import { SMTPServer, type SMTPServerOptions } from 'smtp-server'
 import { SMTPConnection } from 'smtp-server/lib/smtp-connection.js'
+import type { ErrorBoundary } from '../../../platform/error-boundary.ts'
 
 /** The challenges of each SASL mechanism. The answers are ignored. */
 const challenges: Record<string, string[]> = {
@@ -17,31 +19,37 @@ const challenges: Record<string, string[]> = {
 const endOfData = /\r?\n\.\r?\n(?=$|(?:QUIT|RSET|NOOP)\s|MAIL FROM)/gi
 
 type OnRefusal = (address: string, code: number, text: string) => void
+type BoundaryOf = (socket: Socket) => ErrorBoundary
 
 export class DeviceSmtpServer extends SMTPServer {
   readonly #onRefusal: OnRefusal
+  readonly #boundaryOf: BoundaryOf
 
   /** @param onRefusal told of every reply with a code of 400 or more */
-  constructor(options: SMTPServerOptions, onRefusal: OnRefusal) {
+  constructor(options: SMTPServerOptions, onRefusal: OnRefusal, boundaryOf: BoundaryOf) {
     super({ ...options, authOptional: true, authMethods: Object.keys(challenges) })
     this.#onRefusal = onRefusal
+    this.#boundaryOf = boundaryOf
   }
 
   override connect(socket: Socket): void {
-    const connection = new DeviceConnection(this, socket, this.#onRefusal)
+    const boundary = this.#boundaryOf(socket)
+    const connection = new DeviceConnection(this, socket, this.#onRefusal, boundary)
     this.connections.add(connection)
     connection.on('error', (error: Error) => this.emit('error', error))
-    connection.init()
+    boundary.run(() => connection.init())
   }
 }
 
 class DeviceConnection extends SMTPConnection {
   readonly #onRefusal: OnRefusal
+  readonly #boundary: ErrorBoundary
   /** Runs a command that arrived before the greeting. */
   #early: (() => void) | null = null
 
-  constructor(server: SMTPServer, socket: Socket, onRefusal: OnRefusal) {
+  constructor(server: SMTPServer, socket: Socket, onRefusal: OnRefusal, boundary: ErrorBoundary) {
     super(server, socket)
+    this.#boundary = boundary
     this.#onRefusal = onRefusal
   }
 
@@ -53,7 +61,7 @@ class DeviceConnection extends SMTPConnection {
   override _createParser() {
     const parser = super._createParser()
     const write = parser._write.bind(parser)
-    parser._write = (chunk: Buffer, encoding, next) => {
+    const writeMended: typeof write = (chunk: Buffer, encoding, next) => {
       if (!parser._dataMode) return write(chunk, encoding, next)
       // The parser holds back 4 bytes, which may begin the end marker.
       const data = Buffer.concat([parser._lastBytes || Buffer.alloc(0), chunk]).toString('latin1')
@@ -61,6 +69,7 @@ class DeviceConnection extends SMTPConnection {
       const isEmpty = parser._atDataStart && data === '.\n'
       write(Buffer.from(isEmpty ? '.\r\n' : data.replace(endOfData, '\r\n.\r\n'), 'latin1'), encoding, next)
     }
+    parser._write = (...chunk) => this.#boundary.run(() => writeMended(...chunk))
     return parser
   }
 
@@ -77,7 +86,9 @@ class DeviceConnection extends SMTPConnection {
     // HELO is optional, and its argument may be anything.
     this.hostNameAppearsAs ||= 'device'
     const [hello] = /^(?:HELO|EHLO)\b/i.exec(command.toString()) ?? []
-    super._onCommand(hello === undefined ? command : Buffer.from(`${hello} device`), callback)
+    this.#boundary.run(() =>
+      super._onCommand(hello === undefined ? command : Buffer.from(`${hello} device`), callback),
+    )
   }
 
   /** Any text is an address, with or without brackets and a domain. Of the parameters, only SIZE matters. */

@@ -3,7 +3,7 @@ import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
 import { heldSharedAddress } from '../../../platform/addresses.ts'
 import { lru } from '../../../platform/lru.ts'
 import { bindUdp } from './bind-udp.ts'
-import type { Protocol, ProtocolOptions } from './protocol.ts'
+import { deviceBoundary, type Protocol, type ProtocolOptions } from './protocol.ts'
 import { type Element, MalformedSnmp } from './snmp-ber.ts'
 import { openMessage } from './snmp-message.ts'
 import { isNotification, pduTags, readNotification, requestIdOf, responseTo } from './snmp-pdu.ts'
@@ -26,15 +26,15 @@ export const takeSnmp: Protocol = async ({ port, host, intake, logger, sharedAdd
   let isOpen = true
   const listen = async (address: string): Promise<void> => {
     const socket = createSocket({ type: isIPv6 ? 'udp6' : 'udp4', reusePort: sharedAddress !== undefined })
-    socket.on('message', (datagram, from) => {
-      if (!intake.knows(from.address)) return
-      const warn = (error: unknown) =>
-        error && logger.warn({ err: error, address: from.address }, 'an SNMP message could not be answered')
-      receiver
-        .receive(datagram, from)
-        .then((reply) => reply !== null && isOpen && socket.send(reply, from.port, from.address, warn))
-        .catch(warn)
-    })
+    socket.on('message', (datagram, from) =>
+      deviceBoundary({ intake, logger }, 'snmp', from.address).run(async () => {
+        if (!intake.knows(from.address)) return
+        const warn = (error: unknown) =>
+          error && logger.warn({ err: error, address: from.address }, 'an SNMP message could not be answered')
+        const reply = await receiver.receive(datagram, from)
+        if (reply !== null && isOpen) socket.send(reply, from.port, from.address, warn)
+      }),
+    )
     await bindUdp(socket, port, address)
     socket.on('error', (error) => logger.error({ err: error }, 'the SNMP socket failed'))
     if (isOpen && !sockets.has(address)) sockets.set(address, socket)

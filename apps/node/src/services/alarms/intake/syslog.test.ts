@@ -1,5 +1,6 @@
 import { PassThrough } from 'node:stream'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { ErrorBoundary } from '../../../platform/error-boundary.ts'
 import type { Alarm } from './alarm.ts'
 import { decodeLegacyText } from './legacy-text.ts'
 import { frameReceiver, readFrames } from './syslog.ts'
@@ -15,7 +16,11 @@ function connection() {
       (alarm.severity === 'low' ? notices.push(fields) : alarms.push(alarm)) > 0,
     drop: (address: string, reason: string) => void drops.push(`${address} ${reason}`),
   }
-  readFrames(socket, frameReceiver(intake, '10.0.1.7'))
+  readFrames(
+    socket,
+    frameReceiver(intake, '10.0.1.7'),
+    new ErrorBoundary({ error: () => expect.unreachable() }, { transport: 'syslog' }),
+  )
   const send = (text: string, pauseMs: number) => {
     socket.emit('data', Buffer.from(text, 'latin1'))
     vi.advanceTimersByTime(pauseMs)

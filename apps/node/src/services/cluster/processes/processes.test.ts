@@ -53,7 +53,7 @@ async function start() {
     processes,
     onCopy,
     socket,
-    log: new BesideLog(socket, { clock, onGone }),
+    log: new BesideLog(socket, { clock, logger: createLogger({ level: 'silent' }), onGone }),
     onGone,
     link,
     clock,
@@ -123,7 +123,7 @@ test('regression: a process that talks nonsense is cut off, and does not end the
   const [code] = await once(socket, 'close')
   expect(code).toBe(1006)
   expect(onGone).toHaveBeenCalledOnce()
-  new BesideLog(await link(), { clock, onGone }).ready()
+  new BesideLog(await link(), { clock, logger: createLogger({ level: 'silent' }), onGone }).ready()
   expect(await processes.reach('discovery')).toContain('discovery')
 })
 

@@ -16,6 +16,7 @@ import {
   socketFolder,
 } from '../../../log/beside/protocol.ts'
 import type { Commit } from '../../../log/log.ts'
+import { linkBoundary } from '../../../platform/error-boundary.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import { watchLink } from '../../network/edges/link/link-watch.ts'
 import { ProcessLink, type ProcessLinkOptions } from './process-link.ts'
@@ -123,14 +124,8 @@ export class Processes implements Part {
 
   /** A fault of another process must not end this one. */
   #hearing(socket: WebSocket, hear: (message: FromBeside) => void): (data: Buffer) => void {
-    return (data) => {
-      try {
-        hear(decode<FromBeside>(data))
-      } catch (error) {
-        this.#o.logger.error({ err: error }, 'invalid message from a worker process; disconnecting it')
-        socket.terminate()
-      }
-    }
+    const boundary = linkBoundary(this.#o.logger, socket, { transport: 'worker socket' })
+    return boundary.guard((data) => hear(decode<FromBeside>(data)))
   }
 
   #socketOf(service: Service): string | null {

@@ -43,6 +43,11 @@ const rows: Row[] = [
   ['Size of a people file', sizeText(limits.importFileBytes), 'Split the file.'],
   ['Rows of a people file', limits.importRows, 'Split the file.'],
   ['Rows in a list page of the API', limits.listRows, 'Request the next page.'],
+  [
+    'Nesting levels of JSON',
+    limits.jsonDepth,
+    'A deeper frame or API call gets `bad-request`. From webhooks, ntfy and MQTT, the deeper part is kept as text.',
+  ],
   ['Duty roles per facility', dutyLimits.roles],
   ['Duty roles that a channel rings first', dutyLimits.ringFirst],
   ['Shifts per duty role', dutyLimits.shifts],

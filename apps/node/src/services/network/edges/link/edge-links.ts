@@ -14,6 +14,7 @@ import { type MeteredLink, quotaAlertsJob } from '../../../../edge/link/quota-al
 import type { Log } from '../../../../log/log.ts'
 import { noChanges } from '../../../../log/settle.ts'
 import type { Alerts } from '../../../../platform/alerts.ts'
+import { linkBoundary } from '../../../../platform/error-boundary.ts'
 import { Job } from '../../../../platform/jobs/job.ts'
 import type { Logger } from '../../../../platform/logger.ts'
 import { throughEdge } from '../../../../platform/networks.ts'
@@ -293,16 +294,20 @@ export class EdgeLinks implements Part {
       )
     const delayMs = watchLink(socket, clock)
     leaveReadOnly(socket, edge, this.#o.readOnly)
-    socket.on('message', (data, isBinary) => {
-      if (isBinary) {
-        if (!streams.receive(data as Buffer)) socket.terminate()
-        return
-      }
-      const frame = parseEdgeFrame(String(data))
-      if (frame === null) socket.terminate()
-      else if (frame.t === 'tell') told(this.#o, { edge, line }, frame)
-      else line.receive(frame)
-    })
+    const boundary = linkBoundary(logger, socket, { transport: 'edge link', edge: edge.name })
+    socket.on(
+      'message',
+      boundary.guard((data, isBinary) => {
+        if (isBinary) {
+          if (!streams.receive(data as Buffer)) socket.terminate()
+          return
+        }
+        const frame = parseEdgeFrame(String(data))
+        if (frame === null) socket.terminate()
+        else if (frame.t === 'tell') told(this.#o, { edge, line }, frame)
+        else line.receive(frame)
+      }),
+    )
     socket.once('close', () => {
       if (this.#links.get(edge.id)?.socket !== socket) return
       this.#links.delete(edge.id)

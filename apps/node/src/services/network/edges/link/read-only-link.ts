@@ -1,14 +1,18 @@
 /** The link between a site and a cluster member that cannot write; see "Without a quorum" in ../DESIGN.md. */
+
 import type { WebSocket } from 'ws'
 import type { CoreFrame, Place } from '../../../../edge/link/protocol.ts'
 import type { Log } from '../../../../log/log.ts'
 import type { Clock } from '../../../../platform/clock.ts'
+import { linkBoundary } from '../../../../platform/error-boundary.ts'
+import type { Logger } from '../../../../platform/logger.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { parseEdgeFrame } from './edge-frames.ts'
 import type { EdgeLink } from './edge-link.ts'
 import { closeWhen, watchLink } from './link-watch.ts'
 
 interface Core {
+  logger: Logger
   directory: Pick<Directory, 'channelsByNo'>
   log: Pick<Log, 'index'>
   clock: Pick<Clock, 'monotonic'>
@@ -35,10 +39,14 @@ export function serveReadOnly(
   socket.send(JSON.stringify({ t: 'read-only', forwardsPages } satisfies CoreFrame))
   line.beginReadOnly(replicates ? place : null)
   watchLink(socket, core.clock)
-  socket.on('message', (data) => {
-    const frame = parseEdgeFrame(String(data))
-    if (frame?.t === 'pager') line.subscribePager(frame.request)
-    else socket.terminate()
-  })
+  const boundary = linkBoundary(core.logger, socket, { transport: 'edge link' })
+  socket.on(
+    'message',
+    boundary.guard((data) => {
+      const frame = parseEdgeFrame(String(data))
+      if (frame?.t === 'pager') line.subscribePager(frame.request)
+      else socket.terminate()
+    }),
+  )
   closeWhen(socket, () => !core.isReadOnlyMember() || (!replicates && core.log.index > index))
 }

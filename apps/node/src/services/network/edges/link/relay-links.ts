@@ -8,6 +8,8 @@ import { PacedLink } from '../../../../edge/link/paced-link.ts'
 import type { CoreFrame } from '../../../../edge/link/protocol.ts'
 import { type HomeNodes, homeKind } from '../../../../edge/link/relay-link.ts'
 import type { Clock } from '../../../../platform/clock.ts'
+import { linkBoundary } from '../../../../platform/error-boundary.ts'
+import type { Logger } from '../../../../platform/logger.ts'
 import { parseJson } from '../../../../platform/parse-json.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { callKind } from '../../../cluster/nodes/call-protocol.ts'
@@ -30,6 +32,7 @@ export interface RelayLinksOptions {
   edgeCalls: Pick<EdgeCalls, 'attach' | 'heard'>
   bundles: BundleSource
   clock: Clock
+  logger: Logger
   /** PEM of the authorities that certificates of nodes are of. */
   authorities: () => string
 }
@@ -59,16 +62,20 @@ export class RelayLinks {
     this.#sockets.get(id)?.terminate()
     this.#sockets.set(id, socket)
     const streams = this.#bundleStreams(link)
-    socket.on('message', (data, isBinary) => {
-      if (isBinary) {
-        if (!streams.receive(data as Buffer)) socket.terminate()
-        return
-      }
-      const frame = toldSchema.safeParse(parseJson(String(data))).data
-      if (frame === undefined) socket.terminate()
-      else if (frame.kind === callKind) edgeCalls.heard(id, frame.payload)
-      else topology.heard(id, frame.payload)
-    })
+    const boundary = linkBoundary(this.#o.logger, socket, { transport: 'relay link', edge: edge.name })
+    socket.on(
+      'message',
+      boundary.guard((data, isBinary) => {
+        if (isBinary) {
+          if (!streams.receive(data as Buffer)) socket.terminate()
+          return
+        }
+        const frame = toldSchema.safeParse(parseJson(String(data))).data
+        if (frame === undefined) socket.terminate()
+        else if (frame.kind === callKind) edgeCalls.heard(id, frame.payload)
+        else topology.heard(id, frame.payload)
+      }),
+    )
     socket.once('close', () => {
       if (this.#sockets.get(id) !== socket) return
       this.#sockets.delete(id)

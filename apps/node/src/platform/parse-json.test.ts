@@ -1,0 +1,25 @@
+import { limits } from '@holdfast/api/contract/limits'
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { flattenDeepJson, parseJson } from './parse-json.ts'
+
+const nested = (levels: number, inner = '') => '['.repeat(levels) + inner + ']'.repeat(levels)
+
+test('JSON is parsed up to the nesting limit', () => {
+  expect(parseJson(nested(limits.jsonDepth))).toBeInstanceOf(Array)
+  expect(parseJson(nested(limits.jsonDepth + 1))).toBeUndefined()
+  expect(parseJson(nested(500_000))).toBeUndefined()
+})
+
+test('flattening keeps what is too deep as its source text, and changes nothing else', () => {
+  const values = fc.array(fc.oneof(fc.jsonValue({ maxDepth: 4 }), fc.constantFrom('[{', '\\', '"]')))
+  fc.assert(
+    fc.property(values, (value) => {
+      const text = JSON.stringify(value)
+      expect(flattenDeepJson(text)).toBe(text)
+      expect(flattenDeepJson(nested(limits.jsonDepth, `${text},${text}`))).toBe(
+        nested(limits.jsonDepth, `${JSON.stringify(text)},${JSON.stringify(text)}`),
+      )
+    }),
+  )
+})
