@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events'
-import { closeCodes } from '@holdfast/api/contract/frames'
+import { internalErrorCloseCode } from '@holdfast/api/contract/protocol'
 import { expect, test, vi } from 'vitest'
 import type { WebSocket } from 'ws'
 import { systemClock } from '../platform/clock.ts'
@@ -58,7 +58,7 @@ test.each([
   send(other, ['good'])
 
   await vi.waitFor(() => expect(handled).toContain('good'))
-  expect(broken.close).toHaveBeenCalledExactlyOnceWith(closeCodes.internalError, expect.any(String))
+  expect(broken.close).toHaveBeenCalledExactlyOnceWith(internalErrorCloseCode, expect.any(String))
   expect(broken.sent).toMatch(/"code":"internal".*"id":"bad"/)
   expect(other.close).not.toHaveBeenCalled()
   expect(logger.error).toHaveBeenCalledExactlyOnceWith(

@@ -9,6 +9,7 @@ import { errorFrame, HoldfastError } from '@holdfast/api/contract/errors'
 import { closeCodes, protocolVersion, type ServerFrame } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { inEnglish } from '@holdfast/api/contract/node-text'
+import { internalErrorCloseCode } from '@holdfast/api/contract/protocol'
 import type { Text } from '@holdfast/api/contract/text-fields'
 import type { RawData, WebSocket } from 'ws'
 import type { Listeners } from '../data/changes.ts'
@@ -288,7 +289,7 @@ export class Gateway implements Part {
       const error = new HoldfastError('internal', 'Internal error. See the node log.')
       connection.isSentAway = true
       if (!connection.closed) this.replies.fail(connection, error, id)
-      this.close(connection, closeCodes.internalError, error.message)
+      this.close(connection, internalErrorCloseCode, error.message)
     })
   }
 

@@ -11,8 +11,10 @@ export const closeCodes = {
   tooMany: 4429,
   shuttingDown: 1001,
   tooLarge: 1009,
-  internalError: 1011,
 } as const
+
+/** The node itself failed (RFC 6455, section 7.4.1). Clients reconnect as after any unknown code, so the size-limited SDK omits it. */
+export const internalErrorCloseCode = 1011
 
 /** The kinds of entry; the database stores the index, so a new kind goes at the end. */
 export const entryKinds = ['text', 'edit', 'delete', 'notice', 'reaction'] as const

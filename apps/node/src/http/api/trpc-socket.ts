@@ -12,6 +12,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { closeCodes } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { allowed } from '@holdfast/api/contract/policy'
+import { internalErrorCloseCode } from '@holdfast/api/contract/protocol'
 import { appRouter } from '@holdfast/api/router'
 import { type Encoder, getWSConnectionHandler } from '@trpc/server/adapters/ws'
 import type { WebSocket, WebSocketServer } from 'ws'
@@ -68,7 +69,7 @@ export class TrpcSockets {
     socket.on('message', () => chargeMessage(watcher, this.#dependencies.budgets))
     const context = { transport: 'trpc', person: caller.personId }
     const boundary = new ErrorBoundary(this.#dependencies.logger, context, () =>
-      socket.close(closeCodes.internalError),
+      socket.close(internalErrorCloseCode),
     )
     const connect = getWSConnectionHandler({
       wss: this.#server,

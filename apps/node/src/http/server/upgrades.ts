@@ -1,4 +1,5 @@
 /** WebSocket upgrades (RFC 6455): the client protocol and tRPC subscriptions. */
+
 import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { shares } from '@holdfast/api/contract/budgets'
@@ -6,6 +7,7 @@ import type { Caller } from '@holdfast/api/contract/calls'
 import { errorFrame, errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import { closeCodes, type ServerFrame } from '@holdfast/api/contract/frames'
 import { inEnglish } from '@holdfast/api/contract/node-text'
+import { internalErrorCloseCode } from '@holdfast/api/contract/protocol'
 import { type WebSocket, WebSocketServer } from 'ws'
 import { edgePath } from '../../edge/link/protocol.ts'
 import { guardSocket } from '../../platform/socket-guard.ts'
@@ -138,7 +140,7 @@ export class Upgrades {
       })
     } catch (error) {
       this.#dependencies.logger.error({ err: error, remote }, 'a client connection could not be accepted')
-      socket.close(closeCodes.internalError)
+      socket.close(internalErrorCloseCode)
     }
   }
 
