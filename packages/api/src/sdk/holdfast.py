@@ -155,7 +155,7 @@ class Client:
     def shelve(self, channel, seq, duration, reason, timeout=None):
         """Keeps the fault of an alarm from ringing for a duration such as "2h", up to 12 hours. Returns the ID for `end_silence`."""
         ms = _duration_ms(duration, SHELVE_HOURS, unit="h")
-        return self._query("alarms.list", timeout, channel=channel.lstrip("#"), seqs=[seq])["alarms"]
+        found = self._query("alarms.list", timeout, channel=channel.lstrip("#"), seqs=[seq])["alarms"]
         if not found:
             raise Refused(f"There is no alarm {seq} in this channel.", "not-found")
         if "shelveKey" not in found[0]:
@@ -196,7 +196,7 @@ class Client:
         With `taken`, only those that were taken but not cleared. `unacknowledged` adds the cleared ones that nobody has acknowledged.
         """
         state = "taken" if taken else "all" if all else "unacknowledged" if unacknowledged else "open"
-        found = self._query("alarms.list", timeout, state=state, channel=channel.lstrip("#") if channel else None)["alarms"]
+        return self._query("alarms.list", timeout, state=state, channel=channel.lstrip("#") if channel else None)["alarms"]
 
     def members(self, channel, offset=0, limit=50, timeout=None):
         """A page of a channel's members: {"rows": [{"person": …, "name": …, "delivered": …, "read": …}], "total": …}."""
