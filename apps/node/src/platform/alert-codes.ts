@@ -254,7 +254,7 @@ export const alertCodes = [
   {
     codes: ['group-leftovers'],
     cause:
-      'In an earlier release, a channel role kept these people in a channel after they had left its group. It shows for 30 days after the update.',
+      'An update found people whom a channel role had kept in a channel after they left its group. It shows for 30 days.',
     action: 'Remove them, or snooze the warning.',
   },
   {
@@ -408,7 +408,7 @@ export const alertCodes = [
   {
     codes: ['site-certificate-incompatible'],
     cause:
-      'The site certificate has a [defect for which browsers reject it](../operating/site-certificate.md#requirements). An earlier release accepted it, and it stays in use.',
+      'The site certificate has a [defect for which browsers reject it](../operating/site-certificate.md#requirements). It was already installed, so it stays in use.',
     action: 'Replace it. If its name does not work, open the node by IP address.',
   },
   {
@@ -464,7 +464,7 @@ export const alertCodes = [
   {
     codes: ['subscriptions-closed'],
     cause:
-      'An [update](compatibility.md#older-nodes-and-data) stopped a device or outgoing webhook in conversations that were not assigned to it. It shows for 30 days.',
+      'An update stopped a device or outgoing webhook in conversations that were not [assigned](../operating/integrations.md#assigned-channels) to it. It shows for 30 days.',
     action:
       'Add the people who need it to its channel. The audit event `channel.memberships-reviewed` lists all.',
   },
