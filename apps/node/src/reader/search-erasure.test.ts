@@ -40,6 +40,8 @@ test('messages are found by file name, also after an edit, until the file is del
 test('an erased name is not found, and leaves the index file even if the node restarts first', () => {
   using facility = new ErasureFacility()
   facility.addByRole([kaja])
+  // The index has only the notices that are stored as text messages.
+  facility.withPlainNotices()
   facility.upload(1, 'lindqvist.pdf', kaja)
   facility.send(kaja, 'Kühlwasserpumpe', [1])
   {

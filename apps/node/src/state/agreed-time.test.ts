@@ -79,7 +79,7 @@ test('regression: one batch with a clock ten years ahead does not carry the time
   expect(apply(now + dayMs, 3)).toBe(now + dayMs)
 })
 
-test('in the log of an older version, where no node tells its time, a batch means what it meant', () => {
+test('until a node has reported its time, the time of a batch is not limited', () => {
   using machine = cluster([])
   const at = now + 40 * dayMs
   expect(machine.machine.apply(encodeBatch('n_1', 1, at, [JSON.stringify(expire)], 7)).at).toBe(at)
