@@ -9,6 +9,8 @@ const volatileOf: Record<string, string[]> = {
   'duty.calendar': ['warnings'],
   'duty.list': ['now', 'warnings'],
   'oidc.get': ['redirectUris'],
+  // A channel's last message is recorded with `source`, which nodes no longer send.
+  last: ['source'],
   'pagers.mine': ['url'],
   'silences.list': ['remainingMs'],
   'tokens.list': ['state', 'lastBeatAt'],
@@ -27,7 +29,10 @@ export function storedFields(value: unknown, procedure = ''): unknown {
       .filter(([name]) => !volatile.has(name) && !volatileOf[procedure]?.includes(name))
       .map(([name, field]) => [
         name,
-        storedFields(unordered.has(name) && Array.isArray(field) ? field.toSorted(byId) : field, procedure),
+        storedFields(
+          unordered.has(name) && Array.isArray(field) ? field.toSorted(byId) : field,
+          name === 'last' ? name : procedure,
+        ),
       ]),
   )
 }
