@@ -57,7 +57,7 @@ test.each([
   send(broken, [...Array<string>(slowFrames).fill('slow'), 'bad'])
   send(other, ['good'])
 
-  await vi.waitFor(() => expect(handled).toContain('good'))
+  await expect.poll(() => handled).toContain('good')
   expect(broken.close).toHaveBeenCalledExactlyOnceWith(internalErrorCloseCode, expect.any(String))
   expect(broken.sent).toMatch(/"code":"internal".*"id":"bad"/)
   expect(other.close).not.toHaveBeenCalled()

@@ -34,11 +34,10 @@ async function listen(protocol: Protocol) {
   const error = vi.fn()
   const trust = (() => ({ node: { key, certificate }, domain: null })) as unknown as ProtocolOptions['trust']
   onTestFinished(await protocol({ port, host, intake, trust, logger: { error } as unknown as Logger }))
-  const expectReported = () =>
-    vi.waitFor(() => {
-      expect(error).toHaveBeenCalledWith(expect.objectContaining({ err: bug }), expect.any(String))
-      expect(intake.drop).toHaveBeenCalledWith(host, 'not-stored', expect.any(String))
-    }, 10_000)
+  const expectReported = async () => {
+    await expect.poll(() => intake.drop).toHaveBeenCalledWith(host, 'not-stored', expect.any(String))
+    expect(error).toHaveBeenCalledWith(expect.objectContaining({ err: bug }), expect.any(String))
+  }
   return { port, taken, intake, expectReported }
 }
 
@@ -63,7 +62,7 @@ test('a syslog message that fails does not take the next one with it', async () 
   const { port, taken, expectReported } = await listen(takeSyslog)
   connect(port, host).end('<11>bad\n<11>hot\n')
   await expectReported()
-  await vi.waitFor(() => expect(taken).toEqual(['hot']), 10_000)
+  await expect.poll(() => taken).toEqual(['hot'])
 })
 
 test.each([0, 1] as const)('an MQTT message with QoS %i that fails ends its connection', async (qos) => {
