@@ -1,9 +1,9 @@
 /**
- * The age format (age-encryption.org/v1) for files that grow piece by piece and are read from anywhere, which the library for backups
- * cannot do. A file is a header, 16 bytes of nonce, and segments of 64 KB, each with a tag of 16 bytes.
+ * The age format (age-encryption.org/v1) with appends and random access, which the age library used for backups does not support. A
+ * file consists of a header, a 16-byte nonce, and 64 KB segments that each have a 16-byte tag.
  *
- * The header always has `headerBytes`, so that the file's key can be wrapped for other recipients in place; a stanza that no
- * program knows fills it up, which age allows. It also says for whom the key is wrapped, which the others do not show.
+ * The header is always `headerBytes` long, so that the file key can be rewrapped for other recipients in place. It is padded with a
+ * stanza of an unknown type, which age allows. That stanza also identifies the recipients, which X25519 stanzas do not reveal.
  */
 import {
   createCipheriv,
@@ -30,7 +30,7 @@ const nonceBytes = 16
 /** Header and nonce. */
 export const headBytes = headerBytes + nonceBytes
 
-/** Segments of a file of this size; an empty file has one, which is empty. */
+/** The number of segments in a file of this size. An empty file has 1 empty segment. */
 export const segmentsOf = (size: number): number => Math.max(1, Math.ceil(size / segmentBytes))
 /** Where a segment begins on the disk. */
 export const positionOf = (segment: number): number => headBytes + segment * sealedBytes
@@ -41,7 +41,7 @@ export const contentSize = (onDisk: number): number =>
 
 const cipher = 'chacha20-poly1305'
 
-/** Eleven bytes of number, one that marks the last segment. */
+/** The nonce is an 11-byte segment number followed by a byte that flags the last segment. */
 function nonceOf(segment: number, isLast: boolean): Buffer {
   const nonce = Buffer.alloc(12)
   nonce.writeUIntBE(segment, 5, 6)
@@ -49,7 +49,7 @@ function nonceOf(segment: number, isLast: boolean): Buffer {
   return nonce
 }
 
-/** @returns the ciphertext and its tag. The key is a KeyObject: taking bytes for each segment costs a quarter more. */
+/** @returns the ciphertext and its tag. The key is a KeyObject, because passing raw bytes for each segment costs 25 % more. */
 export function seal(key: KeyObject, segment: number, isLast: boolean, plain: Uint8Array): [Buffer, Buffer] {
   const sealer = createCipheriv(cipher, key, nonceOf(segment, isLast), { authTagLength: tagBytes })
   const sealed = sealer.update(plain)
@@ -57,7 +57,7 @@ export function seal(key: KeyObject, segment: number, isLast: boolean, plain: Ui
   return [sealed, sealer.getAuthTag()]
 }
 
-/** @throws when a byte of it, its number or its place at the end is not what was written */
+/** @throws if the segment's content, number or last-segment flag differs from what was encrypted */
 export function unseal(key: KeyObject, segment: number, isLast: boolean, sealed: Uint8Array): Buffer {
   const opener = createDecipheriv(cipher, key, nonceOf(segment, isLast), { authTagLength: tagBytes })
   opener.setAuthTag(sealed.subarray(-tagBytes))
@@ -67,8 +67,8 @@ export function unseal(key: KeyObject, segment: number, isLast: boolean, sealed:
 }
 
 /**
- * A whole file as it lies on the disk, with its key and the SHA-256 of its segments' tags, hex.
- * @throws RangeError as `newHead`
+ * Encrypts a whole file. Returns its on-disk pieces, its key, and the SHA-256 of its segments' tags in hex.
+ * @throws RangeError like `newHead`
  */
 export function sealWhole(
   content: Uint8Array,
@@ -83,7 +83,7 @@ export function sealWhole(
   return { pieces: [head, ...segments.flat()], digest, key }
 }
 
-/** It takes a KeyObject too: telling that bytes are none costs it more than the rest. */
+/** Passes a KeyObject, because `hkdfSync` spends longer on finding out that raw bytes are not one than on the derivation. */
 const hkdf = (key: Uint8Array, salt: Uint8Array | string, info: string): KeyObject =>
   createSecretKey(Buffer.from(hkdfSync('sha256', createSecretKey(key), salt, info, 32)))
 
@@ -96,7 +96,7 @@ const publicKeyOf = (raw: Uint8Array): KeyObject =>
   })
 const rawPublic = (key: KeyObject): Buffer => Buffer.from(key.export({ format: 'jwk' }).x ?? '', 'base64url')
 
-/** PKCS #8 of an X25519 key is this and the 32 bytes. */
+/** The PKCS #8 encoding of an X25519 key is this prefix followed by the 32 key bytes. */
 const pkcs8 = Buffer.from('302e020100300506032b656e04220420', 'hex')
 
 /** @param secret `AGE-SECRET-KEY-1…` */
@@ -106,8 +106,8 @@ export function identityOf(secret: string): KeyObject {
 }
 
 /**
- * The beginning of a new file: a random key, wrapped for each recipient (`age1…`), and a nonce. With it the key of its segments.
- * @throws RangeError when there are more recipients than the header has room for
+ * Creates the head of a new file: a random file key wrapped for each recipient (`age1…`), and a nonce. Also returns the payload key.
+ * @throws RangeError if the recipients do not fit into the header
  */
 export function newHead(recipients: readonly string[]): { head: Buffer; key: KeyObject } {
   const [fileKey, nonce] = [randomBytes(16), randomBytes(nonceBytes)]
@@ -117,7 +117,7 @@ export function newHead(recipients: readonly string[]): { head: Buffer; key: Key
   }
 }
 
-/** Public halves of keys that were used, as they stand in headers. */
+/** Caches each identity's raw public key. */
 const publicHalves = new WeakMap<KeyObject, Buffer>()
 function publicHalf(identity: KeyObject): Buffer {
   const half = publicHalves.get(identity) ?? rawPublic(createPublicKey(identity))
@@ -125,7 +125,7 @@ function publicHalf(identity: KeyObject): Buffer {
   return half
 }
 
-/** The same file's beginning for other recipients. */
+/** Returns the file's head with its key wrapped for other recipients. */
 export function rewrap(
   head: Uint8Array,
   identities: readonly KeyObject[],
@@ -145,16 +145,16 @@ export const isWellFormed = (head: Uint8Array): boolean =>
     Buffer.from(head.subarray(0, headerBytes)).toString('latin1'),
   )
 
-/** The stanza that fills the header up begins with a hash of all recipients. */
+/** The padding stanza begins with a hash of all recipients. */
 const fillStart = (recipients: readonly string[]): string =>
   `-> fill-grease ${hash('sha256', recipients.join()).slice(0, 32)} `
 
-/** The key of the segments. @throws when the file is for none of these identities, or its header was altered */
+/** Returns the payload key. @throws if none of the identities decrypts the header, or the header was altered */
 export function contentKey(head: Uint8Array, identities: readonly KeyObject[]): KeyObject {
   return hkdf(unwrap(head, identities), head.subarray(headerBytes, headBytes), 'payload')
 }
 
-/** Those of the facility and of the paper: few, and each new file is for them. */
+/** This cache needs no limit: every new file has the same few recipients, the facility's key and the recovery key. */
 const recipientKeys = new Map<string, { theirs: Buffer; publicKey: KeyObject }>()
 function recipientKey(recipient: string): { theirs: Buffer; publicKey: KeyObject } {
   const known = recipientKeys.get(recipient)
@@ -176,7 +176,7 @@ function header(fileKey: Buffer, recipients: readonly string[]): Buffer {
     text += `-> X25519 ${base64(share)}\n${base64(Buffer.concat(wrapped))}\n`
   }
   text += fillStart(recipients)
-  // What is missing: a line end, an empty body line, '--- ' with 43 characters and a line end.
+  // The rest of the header is a newline, an empty body line, '--- ' with a 43-character MAC, and a newline.
   const fill = headerBytes - text.length - '\n\n--- \n'.length - 43
   if (fill < 1) throw new RangeError('too many recipients for the file header')
   text += `${'.'.repeat(fill)}\n\n---`
@@ -198,7 +198,7 @@ function unwrap(head: Uint8Array, identities: readonly KeyObject[]): Buffer {
   throw new Error('no key of this facility decrypts the file, or its header was altered')
 }
 
-/** Null: it is wrapped for somebody else. */
+/** Unwraps the file key from a stanza. Returns null if the stanza is for another recipient. */
 function opened(identity: KeyObject, mine: Buffer, share: Buffer, body: Buffer): Buffer | null {
   try {
     const secret = diffieHellman({ privateKey: identity, publicKey: publicKeyOf(share) })

@@ -1,8 +1,8 @@
 /**
- * The facility's own certificate authority: P-256 keys, SHA-256, X.509 version 3 (RFC 5280).
+ * The facility's certificate authority: P-256 keys, SHA-256, X.509 version 3 (RFC 5280).
  *
- * The X.509 library takes a tenth of a second to load, so it is loaded when a certificate is made, and not by a node
- * that starts with the ones it has.
+ * The X.509 library takes 0.1 s to load, so it is loaded only to create a certificate. A node that starts with its existing
+ * certificates does not load it.
  */
 import { createPrivateKey, createPublicKey, generateKeyPairSync, randomBytes } from 'node:crypto'
 import { isIP, SocketAddress } from 'node:net'
@@ -21,19 +21,19 @@ import {
 const dayMs = 24 * 3600_000
 
 export const certificateLimits = {
-  /** Clients trust the authority by hand, once; it has to outlive the machines. */
+  /** Users install the CA by hand, once, so it must outlive the machines. */
   authorityDays: 20 * 365,
-  /** The longest life that Apple's systems accept from a server, also under a private authority. */
+  /** The longest validity that Apple's systems accept for a server certificate, even under a private CA. */
   nodeDays: 825,
-  /** A node certificate lasts at least so long after the machine's clock, even if that makes it longer (`clock-ahead.ts`). */
+  /** A node certificate stays valid for at least this long by the machine's clock, even beyond `nodeDays` (`clock-ahead.ts`). */
   nodeDaysAfterClock: 90,
   deviceDays: 365,
   /**
-   * Of these days so many lie before the issue, so that the certificate is good for a clock that runs behind, and for the
-   * right time if it was issued while a clock was ahead.
+   * The part of `nodeDays` by which a certificate is backdated. It is then valid for a client whose clock is behind, and at the
+   * correct time if the issuer's clock was ahead.
    */
   nodeDaysBefore: 365,
-  /** Room for one authority below this one, so that an edge site can issue its own and this key can be put away. */
+  /** Allows 1 intermediate CA, so that an edge site can issue its own certificates and the root key can be kept offline. */
   pathLength: 1,
   /** Names and addresses in one node's certificate. */
   alternativeNames: 128,
@@ -41,9 +41,9 @@ export const certificateLimits = {
   subjectCharacters: 64,
 } as const
 
-/** What no browser shows begins here, whatever the clock said. */
+/** Certificates that browsers never see are valid from this date, whatever the issuer's clock says. */
 const longAgo = Date.UTC(2000, 0)
-/** No clock that says less is right: this program is newer. */
+/** A clock that reads earlier than this is wrong, because this program was written later. */
 const programMs = Date.UTC(2026, 0)
 
 const serialBytes = 16
@@ -68,7 +68,7 @@ export interface IssuedCertificate {
 
 export interface AuthorityRequest {
   facility: string
-  /** What it may issue for; null: for any name, which only an authority may that nobody installs. */
+  /** The name constraints. Null permits any name, which is acceptable only for a CA that users do not install. */
   permitted: PermittedNames | null
   /** Milliseconds since 1970. */
   nowMs: number
@@ -84,7 +84,7 @@ export interface NodeRequest {
   nowMs: number
   /** The machine's clock, when it may be ahead of `nowMs`. */
   clockMs?: number
-  /** Only for other nodes, which do not mind how long a certificate lasts. */
+  /** The certificate is presented only to other nodes, which accept any validity period. */
   isInternal?: boolean
   /** Organizational unit of the subject. */
   unit?: string
@@ -107,18 +107,17 @@ export function createKeyPair(): { publicKey: string; privateKey: string } {
   })
 }
 
-/** Makes the authority of a facility, which signs itself. */
+/** Creates a facility's self-signed CA. */
 export async function createAuthority(request: AuthorityRequest): Promise<KeyedCertificate> {
-  // The tail tells apart two authorities of facilities with the same name, in a trust store that has both.
+  // The random suffix distinguishes the CAs of 2 facilities with the same name in one trust store.
   const tail = randomBytes(3).toString('hex').toUpperCase()
   const name: JsonName = [{ O: [subjectText(request.facility)] }, { CN: [`Holdfast CA ${tail}`] }]
   return signItself(createKeyPair().privateKey, name, { ...request, untilMs: endOf(request) })
 }
 
 /**
- * The authority for devices. Nobody installs it: the one that people's systems trust signs for nodes alone. Its key follows from
- * that of the facility's authority, so every node that has the one has the other, and there is no second secret to hand on, to
- * back up, or to lose.
+ * Returns the CA for device certificates, which users do not install. The CA that they do install signs only node certificates. The
+ * key is derived from the facility CA's key, so there is no second secret to distribute, back up or lose.
  */
 export async function deviceAuthority({ certificate, key }: KeyedCertificate): Promise<KeyedCertificate> {
   const x509 = await loadX509()
@@ -129,8 +128,8 @@ export async function deviceAuthority({ certificate, key }: KeyedCertificate): P
 }
 
 /**
- * The same authority, limited to these names: what it has issued stays good, and its certificate is another one. Only as long
- * as nobody trusts it.
+ * Signs the CA certificate again with new name constraints. The certificates that it has issued stay valid, but its own fingerprint
+ * changes, so use this only before any client trusts it.
  */
 export async function limitAuthority(
   { certificate, key }: KeyedCertificate,
@@ -149,7 +148,7 @@ export async function reissueAuthority({ certificate, key }: KeyedCertificate): 
   return (await signItself(key, parsed.subjectName.toJSON(), limits)).certificate
 }
 
-/** Both ends belong to a life (RFC 5280, section 4.1.2.5), hence the second less. */
+/** The validity period includes both of its ends (RFC 5280, section 4.1.2.5), so 1 second is subtracted. */
 const endOf = ({ nowMs }: { nowMs: number }) =>
   Math.max(nowMs, programMs) + certificateLimits.authorityDays * dayMs - 1000
 
@@ -177,7 +176,7 @@ async function signItself(
   return { certificate: pem(certificate.toString('pem')), key }
 }
 
-/** Neither names of others, nor signatures of programs and mail, which systems that trust an authority would take too. */
+/** Restricts a CA to the permitted names and to TLS. Systems that trust it would otherwise accept it for code signing and mail too. */
 function limitsOf(permitted: PermittedNames, { Extension, ...x509 }: X509): Extension[] {
   const { serverAuth, clientAuth } = x509.ExtendedKeyUsage
   return [
@@ -188,8 +187,8 @@ function limitsOf(permitted: PermittedNames, { Extension, ...x509 }: X509): Exte
 }
 
 /**
- * The authority of `certificate`, vouched for by another one: together with it, what the new authority issues is accepted by all
- * who accept `authority` (a cross-certificate, RFC 5280, section 3.2).
+ * Cross-signs the CA `certificate` with `authority` (RFC 5280, section 3.2). With the result in the chain, a peer that trusts only
+ * `authority` accepts certificates from the new CA.
  */
 export async function crossSign(authority: KeyedCertificate, certificate: string): Promise<string> {
   const x509 = await loadX509()
@@ -215,8 +214,8 @@ export async function crossSign(authority: KeyedCertificate, certificate: string
 }
 
 /**
- * Issues the certificate with which a node serves clients and meets other nodes.
- * @throws RangeError when a hostname or address is not one, or there are too many
+ * Issues the certificate that a node presents to clients and to other nodes.
+ * @throws RangeError if a host name or address is invalid, or there are too many
  */
 export async function issueNodeCertificate(
   authority: KeyedCertificate,
@@ -297,7 +296,7 @@ async function issue(authority: KeyedCertificate, request: LeafRequest): Promise
 
 type X509 = typeof import('@peculiar/x509')
 
-/** The library for certificates, which is loaded only where it is used. */
+/** Loads the X.509 library on demand. */
 export async function loadX509(): Promise<X509> {
   // The library's containers read metadata that this module has to set up first.
   await import('reflect-metadata')
@@ -312,11 +311,11 @@ function nodeLife({ nowMs, clockMs = nowMs, isInternal }: NodeRequest): { notBef
 }
 
 function life(fromMs: number, untilMs: number): { notBefore: Date; notAfter: Date } {
-  // Both ends belong to the life (RFC 5280, section 4.1.2.5), hence the second less.
+  // The validity period includes both of its ends (RFC 5280, section 4.1.2.5), so 1 second is subtracted.
   return { notBefore: new Date(fromMs), notAfter: new Date(untilMs - 1000) }
 }
 
-/** 16 random bytes as hex; the first bits are 01, so that the number is positive and has the same length always. */
+/** 16 random bytes in hex. The top bits are 01, so that the number is positive and has a fixed length. */
 function newSerial(): string {
   const bytes = randomBytes(serialBytes)
   bytes[0] = ((bytes[0] ?? 0) & 0x3f) | 0x40
@@ -340,7 +339,7 @@ function alternativeNames(request: NodeRequest): JsonGeneralName[] {
 const hostnamePattern = /^([a-z0-9_]([a-z0-9_-]{0,61}[a-z0-9_])?)(\.[a-z0-9_]([a-z0-9_-]{0,61}[a-z0-9_])?)*$/
 const plainHostname = (name: string): string => domainToASCII(name).replace(/\.$/, '')
 
-/** A host name or an address in one spelling, as clients compare it. */
+/** The canonical form of a host name or address, as clients compare it. */
 export const comparableName = (name: string): string =>
   isIP(name) === 6 ? new SocketAddress({ address: name, family: 'ipv6' }).address : plainHostname(name)
 
@@ -397,7 +396,7 @@ function importPrivateKey(pkcs8Pem: string): Promise<CryptoKey> {
   return crypto.subtle.importKey('pkcs8', new Uint8Array(der), signingAlgorithm, false, ['sign'])
 }
 
-/** Tools that join PEM texts rely on the line end at the end. */
+/** Tools that concatenate PEM texts rely on the trailing newline. */
 function pem(text: string): string {
   return `${text.trimEnd()}\n`
 }

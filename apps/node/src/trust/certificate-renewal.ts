@@ -7,19 +7,19 @@ import type { Logger } from '../platform/logger.ts'
 const lookEveryMs = 60_000
 
 export interface CertificateRenewalOptions {
-  /** Makes a new certificate when the old one ends soon or lacks a name. @returns whether it did */
+  /** Issues a new certificate if the current one expires soon or lacks a name. @returns whether it did */
   renew: (nowMs: number) => Promise<boolean>
-  /** Names of the settings for which the facility's authority must not issue. */
+  /** The configured names that the facility CA's name constraints do not permit. */
   foreignNames: () => string[]
   /** Starts using the new certificate; open connections stay. */
   use: () => void
-  /** The facility's time: browsers go by the right one. */
+  /** The facility's time rather than the machine's, because browsers validate certificates against the correct time. */
   clock: Pick<Clock, 'now'>
   alerts: Alerts
   logger: Logger
 }
 
-/** Renews this node's certificates before they end, and when the facility has another domain. A failure raises an alert. */
+/** Renews this node's certificates before they expire, and when the facility's domain changes. A failure raises an alert. */
 export class CertificateRenewal {
   readonly name = 'certificates'
   private readonly o: CertificateRenewalOptions
@@ -29,7 +29,7 @@ export class CertificateRenewal {
     },
     // A restored node's shared address takes effect with its cluster address.
     node: () => this.job.retry(),
-    // It may be a relay, whose names belong into the certificate.
+    // The edge node may be a relay, whose names must be in the certificate.
     edge: () => this.job.retry(),
   }
   readonly hears = { setUp: () => this.look(), addresses: () => this.look() }
@@ -48,7 +48,7 @@ export class CertificateRenewal {
     this.o = options
   }
 
-  /** A look that is under way still needs the data folder. */
+  /** Waits for a running check, which still needs the data folder. */
   async stop(): Promise<void> {
     await this.job.stop()
   }

@@ -1,9 +1,9 @@
-/** Reading certificates with Node's own parser; making them is in ca.ts. */
+/** Reads certificates with Node's own parser. ca.ts creates them. */
 
 import { createHash, createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from 'node:crypto'
 import { lru } from '../platform/lru.ts'
 
-/** A certificate is renewed when no more than this is left: a third of the life that browsers accept. */
+/** A certificate is renewed when this much validity remains: a third of the longest period that browsers accept. */
 const renewalMs = 275 * 86_400_000
 
 export interface Fingerprint {
@@ -39,7 +39,7 @@ export function keyHash(certificate: X509Certificate | string): string {
   return typeof certificate === 'string' ? keyHashOf(certificate) : publicKeyHash(certificate.publicKey)
 }
 
-/** The same of a key by itself. */
+/** SHA-256 of a public key (SPKI, DER), hex. */
 export function publicKeyHash(key: KeyObject): string {
   return createHash('sha256').update(der(key)).digest('hex')
 }
@@ -49,12 +49,12 @@ export function publicKeyText(pem: string): string {
   return der(createPublicKey(pem)).toString('base64')
 }
 
-/** @throws Error when the text is no public key */
+/** @throws Error if the text is not a public key */
 export function readPublicKey(text: string): KeyObject {
   return createPublicKey({ key: Buffer.from(text, 'base64'), type: 'spki', format: 'der' })
 }
 
-/** The same as PEM. @throws Error when the text is no public key */
+/** Converts the result of `publicKeyText` back to PEM. @throws Error if the text is not a public key */
 export function publicKeyPem(text: string): string {
   return readPublicKey(text).export({ type: 'spki', format: 'pem' }).toString()
 }
@@ -88,7 +88,7 @@ export function hostnamesOf(certificatePem: string): string[] {
 export const hasUriName = (certificatePem: string): boolean =>
   /(^|, )URI:/.test(new X509Certificate(certificatePem).subjectAltName ?? '')
 
-/** Whether little of the life is left at `nowMs`; also when it is over. */
+/** Whether the certificate expires soon after `nowMs`, or has already expired. */
 export function renewalDue(certificatePem: string, nowMs: number): boolean {
   return validity(certificatePem).until - nowMs <= renewalMs
 }
@@ -98,7 +98,7 @@ export function keyMatches(certificatePem: string, keyPem: string): boolean {
   return new X509Certificate(certificatePem).checkPrivateKey(createPrivateKey(keyPem))
 }
 
-/** Whether the authority signed the certificate and is named as its issuer. Dates are not looked at. */
+/** Whether the CA signed the certificate and is named as its issuer. The validity period is not checked. */
 export function issuedBy(certificatePem: string, authorityPem: string): boolean {
   const certificate = new X509Certificate(certificatePem)
   const authority = new X509Certificate(authorityPem)

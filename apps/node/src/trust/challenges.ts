@@ -3,15 +3,15 @@ import type { Clock } from '../platform/clock.ts'
 import { ReplayGuard } from './replay-guard.ts'
 import { secretsEqual } from './tokens.ts'
 
-/** Time for a person to find the key and touch it. */
+/** Long enough for a user to find their security key and touch it. */
 const challengeMs = 5 * 60_000
-/** Good answers within that time, of one person or passkey and of all. */
+/** Limits on the valid responses remembered within that time, per user or passkey and in total. */
 const answers = { keepMs: challengeMs, perOwner: 100, inAll: 50_000, few: 10 }
 const randomSize = 24
 
 /**
- * Challenges that this process gave, good for one answer each. They carry their time and are signed, so that asking for many
- * costs no memory.
+ * Issues single-use challenges. Each contains its issue time and is signed, so outstanding challenges use no memory, however many are
+ * requested.
  */
 export class Challenges {
   readonly #key = randomBytes(32)
@@ -29,14 +29,17 @@ export class Challenges {
     return Buffer.from(`${text}.${this.#sign(text)}`).toString('base64url')
   }
 
-  /** Whether it was given here, a short time ago. */
+  /** Whether this process issued the challenge and it has not expired. */
   isOpen(challenge: string): boolean {
     const [time = '', random = '', signature = ''] = Buffer.from(challenge, 'base64url').toString().split('.')
     if (!secretsEqual(signature, this.#sign(`${time}.${random}`))) return false
     return this.#clock.monotonic() - Number.parseInt(time, 36) < challengeMs
   }
 
-  /** Uses it up; false when it was before. @param owner whose answer it is: others have another signature to show */
+  /**
+   * Consumes the challenge. Returns false if this owner has already used it.
+   * @param owner who responded. Use is tracked per owner, because another owner would need a different signature.
+   */
   take(challenge: string, owner: string): boolean {
     return this.#answered.admit(owner, challenge)
   }

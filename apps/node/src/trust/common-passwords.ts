@@ -1,19 +1,19 @@
 /**
- * The commonest leaked passwords as a Bloom filter: it knows each of them, and takes about one in a thousand others for one, but none
- * that is long: those are made by machines, also by this product. common-passwords.md says where they come from.
+ * A Bloom filter of the most common leaked passwords. Its false positive rate is about 1 in 1,000, and negligible for long passwords,
+ * which are usually generated, including by this product. common-passwords.md names the source of the list.
  */
 import { createHash } from 'node:crypto'
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 
 const file = new URL('./common-passwords.bin', import.meta.url)
-/** Bits that stand for one password: the best number for one mistake in a thousand, and more for the few long ones. */
+/** The number of bits per password. 10 is optimal for a false positive rate of 1 in 1,000; the few long passwords get more. */
 const bitsOf = (password: string): number => (password.length > longCharacters ? 30 : 10)
 const longCharacters = 18
 
-/** In which form passwords are compared. */
+/** The normalized form in which passwords are compared. */
 export const commonForm = (password: string): string => password.normalize('NFKC').toLowerCase()
 
-/** The bits that stand for a password, of so many that a filter has. */
+/** The positions of a password's bits in a filter of size `bits`. */
 export function placesOf(password: string, bits: number): number[] {
   const text = commonForm(password)
   const digest = createHash('sha256').update(text).digest()

@@ -17,11 +17,11 @@ export function groupCode(digits: string): string {
 }
 
 /**
- * What was meant by a typed code: upper case, without blanks and hyphens, O read as 0, I and L as 1. Null when it does
- * not have exactly `characters` digits of the alphabet.
+ * Normalizes a typed code: converts it to upper case, drops spaces and hyphens, and reads O as 0, and I and L as 1. Returns null
+ * unless the result has exactly `characters` digits of the alphabet.
  */
 export function normaliseCode(typed: string, characters: number): string | null {
-  // Four times the digits leaves room for any grouping; more is no code and is not worth the work.
+  // 4 times the length allows for any grouping. Longer input cannot be a code, so it is rejected without processing.
   if (typed.length > characters * 4) return null
   const digits = typed
     .toUpperCase()

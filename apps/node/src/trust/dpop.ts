@@ -1,14 +1,14 @@
 /**
- * Proofs of possession of a device's key: DPoP (RFC 9449), with ES256 only.
+ * Proofs of possession of a device's key: DPoP (RFC 9449), with ES256 only. A proof is accepted if all of these hold:
  *
- * 1. The header is a DPoP header with a public P-256 key and nothing secret (section 4.3, points 4 to 7).
+ * 1. The header is a DPoP header with a public P-256 key and no private key (section 4.3, points 4 to 7).
  * 2. The signature verifies with that key (point 8).
- * 3. The proof is for this method and path (points 9, 10). The host is left out: a node has many names and addresses,
- *    and the client may know it by one that the node does not.
- * 4. The proof is fresh by the node's clock, and carries the nonce that the node gave, if it gave one (points 11, 12).
- * 5. The proof is bound to the token that it comes with (`ath`, point 12a).
- * 6. The proof was not seen before (section 11.1). One with a nonce needs no memory, because the node takes each nonce once;
- *    neither does one of a key that belongs to no device or failover token, because it is good for nothing.
+ * 3. The proof is for this method and path (points 9, 10). The host is not compared, because a node has many names and addresses, and
+ *    the client may use one that the node does not know.
+ * 4. The proof is fresh by the node's clock, and contains the node's nonce if one was issued (points 11, 12).
+ * 5. The proof is bound to the token that accompanies it (`ath`, point 12a).
+ * 6. The proof is not a replay (section 11.1). The replay cache omits proofs with a nonce, because the node accepts each nonce once.
+ *    It also omits proofs whose key belongs to no device or failover token, because they grant nothing.
  */
 import { shares } from '@holdfast/api/contract/budgets'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -19,12 +19,12 @@ import { ReplayGuard } from './replay-guard.ts'
 import { secretsEqual } from './tokens.ts'
 
 export const dpopLimits = {
-  /** A proof has about 500 characters; the contract allows so many. */
+  /** The API contract's limit. A typical proof has about 500 characters. */
   proofCharacters: 4096,
   jtiCharacters: 128,
-  /** Machines without internet time drift; a nonce makes the window irrelevant where it matters. */
+  /** Clocks drift without internet time. Where freshness matters, a nonce is required as well, so a wide window is harmless. */
   clockSkewMs: 120_000,
-  /** Proofs remembered per window, of all devices, and of one that is served even then. */
+  /** The replay cache's size per window. When it is full, only devices with fewer than `fewProofs` entries are still accepted. */
   rememberedProofs: 262_144,
   fewProofs: 64,
 } as const
@@ -47,9 +47,12 @@ export interface DpopExpectation {
   nonce?: string
   /** SHA-256 of the token that the proof must be bound to, hex. */
   tokenHash?: string
-  /** How old it may be, ms, when it was given to another node; else no more than clocks differ. Infinite: its time does not count, as that node's clock may be ahead. */
+  /**
+   * Extra age, in ms beyond the clock skew, that is allowed for a proof that was sent to another node. Infinity skips the time check,
+   * because that node's clock may be ahead.
+   */
   maxAgeMs?: number
-  /** A key that belongs to no device and is accepted nevertheless. Its proofs are remembered under `owner`. */
+  /** A key that is accepted although it belongs to no device. The replay cache files its proofs under `owner`. */
   boundKey?: { thumbprint: string; owner: string }
 }
 
@@ -92,7 +95,7 @@ export class DpopVerifier {
     this.#clock = clock
     this.#deviceOf = deviceOf
     const bounds = {
-      // A proof from the far edge of the window ahead stays fresh for twice the skew.
+      // A proof that is dated as far ahead as allowed stays fresh for twice the skew.
       keepMs: 2 * dpopLimits.clockSkewMs,
       perOwner: shares.proofs.atOnce,
       inAll: dpopLimits.rememberedProofs,
@@ -102,8 +105,8 @@ export class DpopVerifier {
   }
 
   /**
-   * Verifies a proof and uses it up.
-   * @throws HoldfastError `proof-invalid`; `rate-limited` when the device showed too many within the window
+   * Verifies a proof and consumes it.
+   * @throws HoldfastError `proof-invalid`; `rate-limited` if the device has sent too many within the window
    */
   async verify(proof: string, expected: DpopExpectation): Promise<DpopProof> {
     const publicJwk = readHeader(proof)
@@ -166,7 +169,7 @@ function readHeader(proof: string): PublicJwk {
   }
   const parsed = headerSchema.safeParse(header)
   if (!parsed.success) throw invalid(`its header ${describe(parsed.error)}`)
-  // Rebuilt from the four members, so that nothing else in the header has a say.
+  // The key is rebuilt from its 4 required members, so that other members in the header have no effect.
   const { x, y } = parsed.data.jwk
   return { kty: 'EC', crv: 'P-256', x, y }
 }

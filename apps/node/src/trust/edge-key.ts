@@ -6,10 +6,10 @@ import { TrustFileError } from './errors.ts'
 import { readPrivateText, writePrivately } from './private-files.ts'
 import { type Prove, prover } from './relay-proof.ts'
 
-/** The key by which home knows this edge node. */
+/** The key with which this edge node authenticates to the core. */
 const fileOf = (dataFolder: string): string => join(dataFolder, 'secrets', 'edge.key')
 
-/** The key that home gave this edge node for what a courier carries; base64url. */
+/** The key for courier files, which the core issued to this edge node; base64url. */
 const courierFileOf = (dataFolder: string): string => join(dataFolder, 'secrets', 'courier.key')
 
 export const keepCourierKey = (dataFolder: string, key: string): Promise<void> =>
@@ -23,7 +23,7 @@ export function readCourierKey(dataFolder: string): Buffer {
   return Buffer.from(key, 'base64url')
 }
 
-/** The one that is there, or a new one: a join that was cut off goes on with the same. */
+/** Loads the key, or creates it if there is none, so that an interrupted join resumes with the same key. */
 export const makeEdgeKey = async (dataFolder: string): Promise<DeviceKey> =>
   (await loadKeyFile(fileOf(dataFolder))) ?? (await createKeyFile(fileOf(dataFolder)))
 
@@ -35,7 +35,7 @@ export async function loadEdgeKey(dataFolder: string): Promise<DeviceKey> {
   return key
 }
 
-/** Proves by the same key what a relay says of connections. @throws TrustFileError when it is missing */
+/** Returns the function with which a relay signs its claims about connections. @throws TrustFileError if the key is missing */
 export function loadProver(dataFolder: string): Prove {
   const file = fileOf(dataFolder)
   const text = readPrivateText(file)

@@ -1,6 +1,6 @@
 /**
- * The node's keys on disk, under DATA/secrets. A certificate and its key share one file: it is replaced at once, and a
- * crash cannot leave a certificate beside the key of another.
+ * The node's keys on disk, under DATA/secrets. A certificate and its key share one file, which is replaced atomically, so that a crash
+ * cannot leave a certificate with the wrong key.
  */
 import { createPublicKey, X509Certificate } from 'node:crypto'
 import { existsSync, rmSync } from 'node:fs'
@@ -26,7 +26,7 @@ import { ensurePrivateFolder, readPrivateText, writePrivately } from './private-
 export const certificatePattern = /-----BEGIN CERTIFICATE-----[\s\S]+?-----END CERTIFICATE-----/
 export const keyPattern = /-----BEGIN (?:EC )?PRIVATE KEY-----[\s\S]+?-----END (?:EC )?PRIVATE KEY-----/
 
-/** The facility's authority; its key is only with nodes that vote. */
+/** The facility's CA. Only voters hold its key. */
 export interface FacilityAuthority {
   certificate: string
   key: string | null
@@ -35,12 +35,9 @@ export interface FacilityAuthority {
 export interface Trust {
   authority: FacilityAuthority
   node: KeyedCertificate
-  /**
-   * For the node's names in the facility's domain, and others that the authority before this one does not permit; null: there
-   * are none.
-   */
+  /** Covers the node's names in the facility's domain, and other names that the previous CA does not permit. Null if there are none. */
   domain: KeyedCertificate | null
-  /** By the authority before, for names that this one does not permit; null: there is none, or its time is over. */
+  /** Issued by the previous CA for names that the current one does not permit. Null if there is none, or the overlap has ended. */
   former: KeyedCertificate | null
 }
 
@@ -49,10 +46,10 @@ export type NodeNames = Pick<NodeRequest, 'nodeName' | 'hostnames' | 'ipAddresse
 interface TrustRequest extends NodeNames {
   /** The node's names in the facility's domain. */
   domainNames?: readonly string[]
-  /** The authority before this one, and the names in the domain of that time, while systems that know only it are served. */
+  /** The previous CA and the domain names of its time. Set while clients that trust only that CA are still served. */
   before?: { certificate: string; domainNames: readonly string[] } | null
   nowMs: number
-  /** The machine's clock, where the facility's time may not follow it: the certificates are valid at both times. */
+  /** The machine's clock, which may differ from the facility's time. The certificates are valid at both times. */
   clockMs?: number
 }
 
@@ -63,8 +60,8 @@ export interface TrustPaths {
 }
 
 /**
- * Takes over the authority of a facility that this node joins, with the certificate that was issued to it; a node that got the
- * authority's key issues its own. What the folder had is replaced.
+ * Installs the CA of the facility that this node joins, and the certificate that was issued to the node, replacing the existing files.
+ * A node that received the CA's key issues its own certificate.
  */
 export async function adoptTrust(
   dataFolder: string,
@@ -77,7 +74,7 @@ export async function adoptTrust(
   await writePair(paths.node, issued ?? (await firstCertificate(authority, request)))
 }
 
-/** Keeps the key of the present authority, or of the next one, which a node gets when it votes. */
+/** Stores the key of the current or the next CA, which a node receives once it is a voter. */
 export async function keepAuthority(dataFolder: string, authority: KeyedCertificate): Promise<void> {
   const paths = trustPaths(dataFolder)
   const isPresent = isSame(readAuthority(paths.authority), authority.certificate)
@@ -87,7 +84,7 @@ export async function keepAuthority(dataFolder: string, authority: KeyedCertific
   await writePair(file, authority)
 }
 
-/** Removes an authority that lies here without its key, so that a node that belongs to nobody can make its own; says whether it did. */
+/** Removes a CA certificate that has no key, so that a node without a facility can create its own CA. Returns whether it did. */
 export function dropKeylessAuthority(dataFolder: string): boolean {
   const { authority } = trustPaths(dataFolder)
   const isKeyless = readPrivateText(authority) !== null && readAuthority(authority).key === null
@@ -115,19 +112,19 @@ export function trustPaths(dataFolder: string) {
     authority: at('ca.pem'),
     node: at('node.pem'),
     domain: at('domain.pem'),
-    /** The authority before, and this node's certificate by it. */
+    /** The previous CA, and the certificate that it issued to this node. */
     formerAuthority: at('ca-former.pem'),
     former: at('former.pem'),
-    /** An authority that is to take the place of the present one. */
+    /** The CA that will replace the current one. */
     next: at('ca-next.pem'),
-    /** At a relay: the authorities of the nodes that answer at its port. */
+    /** On a relay: the CAs of the core nodes to which it forwards connections. */
     home: at('ca-home.pem'),
   } satisfies TrustPaths & Record<string, string>
 }
 
 /**
- * Makes a facility's authority, which permits what the request names, and its first node's certificate, and writes both.
- * @throws TrustFileError `exists` when there is an authority: every client would have to trust the new one by hand
+ * Creates and stores a facility's CA, constrained to the requested names, and the certificate of its first node.
+ * @throws TrustFileError `exists` if there is a CA already, because every client would have to install the new one by hand
  */
 export async function createTrust(
   dataFolder: string,
@@ -147,7 +144,7 @@ export async function createTrust(
   return { authority, node }
 }
 
-/** Puts an authority into a folder; what another one issued goes first. */
+/** Stores a CA, after deleting the certificates that the previous one issued. */
 async function putAuthority(
   paths: ReturnType<typeof trustPaths>,
   authority: FacilityAuthority,
@@ -160,8 +157,8 @@ const firstCertificate = (authority: FacilityAuthority, request: NodeNames & { n
   newNodeCertificate(issuerOf(authority), { ...request, ...permittedOf(authority.certificate, request) })
 
 /**
- * Limits the authority of a node without a facility to what is not public, and these names. Its certificate is another one
- * then; that of the node stays, if it has no name beside them.
+ * Constrains the CA of a node without a facility to private names and `publicNames`. This changes the CA's certificate. The node's
+ * certificate stays valid unless it contains another name.
  */
 export async function limitTrust(
   dataFolder: string,
@@ -188,7 +185,7 @@ export function loadTrust(dataFolder: string, nowMs: number): Pick<Trust, 'autho
   return { authority, node }
 }
 
-/** The keys as they are, for a process that makes none. @throws TrustFileError as `loadTrust`, but for dates */
+/** Reads the keys without renewing them, for a process that issues none. @throws TrustFileError like `loadTrust`, except for dates */
 export function readTrust(dataFolder: string): Trust {
   const { authority: file, node } = trustPaths(dataFolder)
   const authority = readAuthority(file)
@@ -196,11 +193,12 @@ export function readTrust(dataFolder: string): Trust {
 }
 
 /**
- * Loads the keys as `loadTrust` does, and issues a new node certificate, with a new key, when the old one is missing,
- * due, or not good for a date, name or address that the node has now. Names in the facility's domain have a certificate of
- * their own: a browser that accepted the other one without trusting the authority would refuse its successor without a word.
- * A node that does not vote keeps what it has.
- * @throws TrustFileError as `loadTrust`, but for dates: a node with a wrong clock serves, and says so
+ * Loads the keys like `loadTrust`, and issues a new node certificate with a new key if the current one is missing, due for renewal,
+ * not valid now, or lacks one of the node's names or addresses. A node that is not a voter keeps its certificates.
+ *
+ * Names in the facility's domain get a separate certificate, so that they do not force a change of the main one. A browser that
+ * accepted the main one as an exception, without trusting the CA, would silently reject its replacement.
+ * @throws TrustFileError like `loadTrust`, except for dates: a node with a wrong clock still serves, and reports the problem
  */
 export async function loadOrRenewTrust(
   dataFolder: string,
@@ -209,7 +207,7 @@ export async function loadOrRenewTrust(
   const paths = trustPaths(dataFolder)
   const authority = readAuthority(paths.authority)
   const { nodeName, nowMs, clockMs = nowMs, domainNames = [], before = null } = request
-  // Systems that know only the authority before refuse a certificate with a name that it does not permit.
+  // Clients that trust only the previous CA reject a certificate that contains a name which that CA does not permit.
   const forAll = before === null ? request : { ...request, ...permittedOf(before.certificate, request) }
   const node = await renewed(paths.node, authority, forAll)
   if (node === null) throw doesNotVote()
@@ -237,7 +235,7 @@ export async function loadOrRenewTrust(
   }
 }
 
-/** The authority before, with its key if this node has that: an edge node does not, nor one that joined later. */
+/** The previous CA, with its key if this node has it. Edge nodes and nodes that joined after the replacement do not. */
 function readFormer(
   { formerAuthority: file }: ReturnType<typeof trustPaths>,
   { certificate }: { certificate: string },
@@ -250,9 +248,8 @@ const isSame = (authority: { certificate: string }, certificate: string): boolea
   keyHash(authority.certificate) === keyHash(certificate)
 
 /**
- * Makes the authority that is to take the place of this one, which vouches for it, and keeps it until every node is told
- * (`followAuthority`).
- * @throws HoldfastError `busy` on a node that does not vote yet
+ * Creates the next CA, cross-signs it with the current one, and stores it until the change is replicated (`followAuthority`).
+ * @throws HoldfastError `busy` on a node that is not a voter yet
  */
 export async function prepareAuthority(
   dataFolder: string,
@@ -266,7 +263,7 @@ export async function prepareAuthority(
   return { certificate: next.certificate, bridge, former: present.certificate }
 }
 
-/** Takes the authority that has replaced this node's, as soon as its key is here; that of before stays beside it. */
+/** Switches to the facility's new CA once this node has its key. The previous CA is kept in a separate file. */
 export async function followAuthority(
   dataFolder: string,
   { certificate, former }: { certificate: string; former: string },
@@ -282,18 +279,18 @@ export async function followAuthority(
   rmSync(paths.next)
 }
 
-/** Whether this node issues by that authority. */
+/** Whether `certificate` is this node's current CA. */
 export const hasAuthority = (dataFolder: string, certificate: string): boolean =>
   isSame(readAuthority(trustPaths(dataFolder).authority), certificate)
 
-/** The facility's authority first, then the one before it while that is kept. @throws HoldfastError `busy` as `issuerOf` */
+/** The facility's CA, followed by the previous one if it is still kept. @throws HoldfastError `busy` like `issuerOf` */
 export function keptAuthorities(dataFolder: string): KeyedCertificate[] {
   const { authority, formerAuthority } = trustPaths(dataFolder)
   const present = issuerOf(readAuthority(authority))
   return readPrivateText(formerAuthority) === null ? [present] : [present, readPair(formerAuthority)]
 }
 
-/** Nobody is served by the authority before any more. @returns whether there was one */
+/** Deletes the previous CA and this node's certificate from it. @returns whether there was a previous CA */
 export function forgetFormerTrust(dataFolder: string): boolean {
   const { formerAuthority, former } = trustPaths(dataFolder)
   const wasThere = existsSync(formerAuthority)
@@ -301,7 +298,7 @@ export function forgetFormerTrust(dataFolder: string): boolean {
   return wasThere
 }
 
-/** The key of the authority with this name (`keyHash`), if this node has it: the present one, or the next. */
+/** The private key of the current or next CA whose `keyHash` is `id`. Null if this node does not have it. */
 export function authorityKey(dataFolder: string, id: string): string | null {
   const { authority, next } = trustPaths(dataFolder)
   const all = [authority, next].flatMap((file) => (readPrivateText(file) === null ? [] : readAuthority(file)))
@@ -314,8 +311,8 @@ interface Renewed {
 }
 
 /**
- * The certificate in a file, or a new one in its place for all names that the authority permits. Null when there is none, and this
- * node cannot issue one.
+ * Returns the certificate in `file`, first replacing it if necessary with one for all wanted names that the CA permits. Returns null
+ * if there is none and this node cannot issue one.
  */
 async function renewed(
   file: string,
@@ -335,14 +332,14 @@ async function renewed(
   return { pair: fresh, isNew: true }
 }
 
-/** Whether a node certificate is good for now, for a while, and for all the names and addresses. */
+/** Whether a node certificate is valid now, is not due for renewal, and covers all the names and addresses. */
 export function serves(
   certificate: string,
   authority: string,
   request: NodeNames & { nowMs: number },
 ): boolean {
   const parsed = new X509Certificate(certificate)
-  // None lasts longer than the authority.
+  // No certificate outlasts its CA, so renewal cannot extend one that expires with the CA.
   const isLast = parsed.validTo === new X509Certificate(authority).validTo
   const permitted = permittedNames(authority)
   return (
@@ -437,7 +434,7 @@ export function checkDates(file: string, pair: Pick<KeyedCertificate, 'certifica
   }
 }
 
-/** Writes a certificate and its key, where there is one, into one file, at once. */
+/** Atomically writes a certificate and its key, if any, to one file. */
 export async function writePair(file: string, pair: FacilityAuthority): Promise<void> {
   await writePrivately(file, pair.certificate + (pair.key ?? ''))
 }

@@ -4,36 +4,36 @@ import { type Lru, lru } from '../platform/lru.ts'
 
 /** The wait after too many wrong guesses. */
 const backoff = { firstMs: 30_000, maxMs: 3600_000 }
-/** Wrong guesses count no more after a day without another one. */
+/** Failed attempts are forgotten after a day without another one. */
 const forgetMs = 86_400_000
 
 export interface GuessBounds {
-  /** Names remembered at once; the one that was quiet longest is forgotten first. */
+  /** The number of names tracked. The least recently tried name is evicted first. */
   maxNames: number
   /** Sources remembered for one name. */
   maxSources: number
 }
 
-/** Wrong guesses, and those that are being judged. */
+/** Counts failed attempts, and attempts that are still being verified. */
 interface Count {
   guesses: number
-  /** Monotonic milliseconds of the newest. */
+  /** The monotonic time of the latest attempt, in ms. */
   at: number
 }
 
 interface Counts {
   /**
-   * By where they come from (an address, a browser, a device), in the order of their last guess. It is not an `lru`: one of
-   * those measures 1,800 bytes against 220, which is 32 MB more when an attacker tries 20,000 names.
+   * Keyed by source (an address, browser or device), in the order of their latest attempt. It is not an `lru`, which takes 1,800 bytes
+   * instead of 220: that would be 32 MB more when an attacker tries 20,000 names.
    */
   bySource: Map<string, Count>
-  /** Of all sources that nobody has signed in from. */
+  /** The total over all sources from which nobody has signed in. */
   strangers: Count
 }
 
 /**
- * Guesses at the secrets of each name. It does not know whether anybody has the name, so that no answer can tell. The waits
- * of one source do not hold up another one; those of strangers together come later.
+ * Counts failed authentication attempts per user name. It does not know whether a name exists, so its delays cannot reveal that. Each
+ * source has its own backoff. Unknown sources also share one, which begins after more attempts.
  */
 export class GuessCounts {
   readonly #bounds: GuessBounds
@@ -47,13 +47,13 @@ export class GuessCounts {
     this.#names = lru(bounds.maxNames)
   }
 
-  /** Milliseconds until the source, or strangers together (null), may guess again; `free` guesses cost no wait. */
+  /** The time in ms until a source, or unknown sources as a group (null), may try again. The first `free` attempts cause no delay. */
   waitMs(name: string, source: string | null, free: number): number {
     const counts = this.#names.peek(name)
     return this.#wait(source === null ? counts?.strangers : counts?.bySource.get(source), free)
   }
 
-  /** The longest wait of anybody who guesses at the name. */
+  /** The longest delay that currently applies to any source for this name. */
   longestWaitMs(name: string, free: { source: number; strangers: number }): number {
     const counts = this.#names.peek(name)
     if (counts === undefined) return 0
@@ -61,7 +61,7 @@ export class GuessCounts {
     return Math.max(this.#wait(counts.strangers, free.strangers), ...waits)
   }
 
-  /** Counts a guess before it is judged. @returns what takes it back; with `all`, everything that this source got wrong */
+  /** Counts an attempt before it is verified. @returns a function that undoes it, or with `all` every attempt of this source */
   add(name: string, source: string, isStranger: boolean): (share: 'one' | 'all') => number {
     const counts = this.#names.peek(name) ?? {
       bySource: new Map<string, Count>(),
@@ -98,7 +98,7 @@ export class GuessCounts {
     return isOld ? { guesses: 0, at: 0 } : count
   }
 
-  /** @returns takes so many guesses back; the time of the one before holds again, if none came since */
+  /** @returns a function that subtracts attempts, and restores the previous timestamp unless another attempt has followed */
   #count(count: Count): (guesses: number) => void {
     const before = count.at
     const at = this.#clock.monotonic()

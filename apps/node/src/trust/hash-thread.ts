@@ -1,4 +1,4 @@
-/** Hashes passwords in a thread of its own, behind the threads that carry messages. */
+/** Hashes passwords in a separate thread, at a lower priority than the threads that deliver messages. */
 import { hashSync, type Options, verifySync } from '@node-rs/argon2'
 import { lowerPriority } from '../platform/background.ts'
 import { answerCalls } from '../platform/thread-calls.ts'

@@ -1,11 +1,11 @@
 /**
- * Keys between the nodes of a cluster. An authority of their own signs nothing else, so that no certificate of a device
- * or a browser ever opens etcd. It is replaced whenever a node is removed (cluster/key-rotation/rotation-steps.ts):
+ * The keys for connections between cluster members. A dedicated cluster CA signs nothing else, so that a device or browser certificate
+ * can never authenticate to etcd. The CA is rotated whenever a node is removed (cluster/key-rotation/rotation-steps.ts):
  *
- * - The one before vouches for the new one (`bridge`). A node shows that together with its certificate, so that the new
- *   certificate is accepted by members that accept only the old authority.
- * - A node accepts the `former` authority too until it is told that nobody shows its certificates any more.
- * - The authority's own key is only with nodes that vote. The key of a node never changes: the others know it by that.
+ * - The previous CA cross-signs the new one (`bridge`). A node presents the cross-certificate after its own, so that members that
+ *   trust only the previous CA accept its new certificate.
+ * - A node also trusts the previous CA (`former`) until it is told that no member presents a certificate from it any more.
+ * - Only voters hold the CA's key. A node's own key never changes, because the other members identify the node by it.
  */
 import { rm } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
@@ -27,17 +27,17 @@ import { ensurePrivateFolder, readPrivateText, writePrivately } from './private-
 /** All PEM. */
 export interface InterconnectAuthority {
   certificate: string
-  /** Null with a node that does not vote. */
+  /** Null on a node that is not a voter. */
   key: string | null
-  /** Its certificate by the authority before; null: there was none. */
+  /** This CA's cross-certificate, signed by the previous CA. Null if there was no previous CA. */
   bridge: string | null
-  /** The authority before, as long as its certificates are accepted. */
+  /** The previous CA, for as long as it is still trusted. */
   former: string | null
 }
 
 export interface Interconnect {
   authority: InterconnectAuthority
-  /** Of this node; the bridge follows the certificate. */
+  /** This node's key and certificate chain: its certificate, followed by the cross-certificate. */
   node: KeyedCertificate
 }
 
@@ -53,19 +53,19 @@ export function interconnectPaths(dataFolder: string): TrustPaths & { next: stri
   }
 }
 
-/** What names an authority in the replicated state. */
+/** The id of a CA in the replicated state. */
 export const authorityId = ({ certificate }: { certificate: string }): string => keyHash(certificate)
 
-/** Every authority whose certificates are accepted, PEM. */
+/** All trusted CAs, as one PEM text. */
 export const accepted = ({ certificate, former }: InterconnectAuthority): string =>
   certificate + (former ?? '')
 
-/** The same by their ids. */
+/** The ids of the CAs in a PEM text. */
 export function authorityIds(pem: string): string[] {
   return (pem.match(new RegExp(certificatePattern, 'g')) ?? []).map((certificate) => keyHash(certificate))
 }
 
-/** Makes the authority of a new cluster and its first node's certificate; an earlier cluster's are replaced. */
+/** Creates the CA of a new cluster and its first node's certificate, replacing those of any earlier cluster. */
 export async function createInterconnect(
   dataFolder: string,
   request: Request & { facility: string },
@@ -75,8 +75,8 @@ export async function createInterconnect(
 }
 
 /**
- * Writes an authority that came from another member, and the certificate of this node by it: the one that was `issued`, or a new
- * one for `key`. Cut off in between, `loadOrRenewInterconnect` completes it.
+ * Stores a CA that was received from another member, and this node's certificate from it: either `issued`, or a new one for `key`.
+ * After a crash between the 2 writes, `loadOrRenewInterconnect` completes the change.
  */
 export async function adoptInterconnect(
   dataFolder: string,
@@ -94,9 +94,9 @@ export async function adoptInterconnect(
 }
 
 /**
- * Loads the keys; issues a new certificate when the old one is due, lacks a name, or is of the authority before. The node's id is
- * its name. A node that does not vote cannot issue and keeps what it has.
- * @throws TrustFileError as for the facility's own keys
+ * Loads the keys, and issues a new certificate if the current one is due for renewal, lacks a name, or is from the previous CA. The
+ * certificate's name is the node id. A node that is not a voter cannot issue certificates, and keeps the one it has.
+ * @throws TrustFileError as for the facility's keys
  */
 export async function loadOrRenewInterconnect(
   dataFolder: string,
@@ -116,7 +116,7 @@ export async function loadOrRenewInterconnect(
   return { authority, node: await issueOwn(paths, authority, request, node?.key), renewed: true }
 }
 
-/** The authority before is not accepted any more from the next start of etcd on. */
+/** Stops trusting the previous CA. etcd applies the change at its next start. */
 export async function forgetFormerAuthority(
   dataFolder: string,
   current: Interconnect,
@@ -126,7 +126,7 @@ export async function forgetFormerAuthority(
   return { ...current, authority }
 }
 
-/** Makes the authority that is to replace this one, and keeps it until the others know of it. */
+/** Creates the next CA, and stores it separately until the other members know of it. */
 export async function prepareNextAuthority(
   dataFolder: string,
   { certificate, key }: InterconnectAuthority,
@@ -143,19 +143,19 @@ export async function prepareNextAuthority(
   return next
 }
 
-/** The authority that this node has made last, to replace another one; null: none. */
+/** The next CA that this node created most recently, or null if there is none. */
 export function readNextAuthority(dataFolder: string): InterconnectAuthority | null {
   const { next } = interconnectPaths(dataFolder)
   return readPrivateText(next) === null ? null : readAuthority(next)
 }
 
-/** This node has taken that authority; its key is in one file only. */
+/** Deletes the stored next CA once this node has adopted it, so that its key exists in only one file. */
 export async function forgetNextAuthority(dataFolder: string, taken: InterconnectAuthority): Promise<void> {
   const next = readNextAuthority(dataFolder)
   if (next !== null && authorityId(next) === authorityId(taken)) await rm(interconnectPaths(dataFolder).next)
 }
 
-/** Nobody installs it: it may issue for every address that a node has. */
+/** The cluster CA has no name constraints: users do not install it, and it must cover any address that a node has. */
 const nodesAuthority = ({ facility, nowMs }: { facility: string; nowMs: number }) => ({
   facility: `${facility} nodes`,
   permitted: null,
@@ -183,7 +183,10 @@ function issuerOf(file: string, { certificate, key }: InterconnectAuthority): Ke
   throw new TrustFileError('malformed', file, `${file} contains no private key: join this node again`)
 }
 
-/** The authority comes first in its file; what else is there is told apart by its key. */
+/**
+ * The CA's certificate comes first in the file. Of the others, the cross-certificate has the same public key and the previous CA does
+ * not.
+ */
 function readAuthority(file: string): InterconnectAuthority {
   const text = readPrivateText(file)
   if (text === null)
@@ -192,7 +195,7 @@ function readAuthority(file: string): InterconnectAuthority {
   const [certificate] = all
   if (certificate === undefined)
     throw new TrustFileError('malformed', file, `${file} contains no certificate: join this node again`)
-  // Checks, too, that the key is that of the certificate.
+  // `readPair` also checks that the key matches the certificate.
   const key = keyPattern.test(text) ? readPair(file).key : null
   const id = keyHash(certificate)
   return {

@@ -1,6 +1,6 @@
 /**
- * How a program on the node's own machine proves that it may do what no account allows: it puts a random text into the data
- * folder, which only root and the node's user can enter, and sends the same text. It counts once.
+ * Lets a program on the node's machine authorize an action that no account may perform. It writes a random token into the data folder,
+ * which only root and the node's user can access, and sends the same token with its request. The token is single-use.
  */
 
 import { rmSync } from 'node:fs'
@@ -23,7 +23,7 @@ export async function giveProof(dataDir: string): Promise<string> {
   const file = proofFile(dataDir)
   await writePrivately(file, proof)
   const { uid, gid } = await stat(dataDir)
-  // Root writes it, and the node has to read it. The node could have put a link in its place meanwhile.
+  // The node must be able to read root's file. `lchown` does not follow a symlink that the node may have substituted meanwhile.
   if (process.getuid?.() === 0) await lchown(file, uid, gid)
   return proof
 }

@@ -2,13 +2,13 @@ import { createHash } from 'node:crypto'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { IndexedMap, IndexKeys } from '../platform/indexed-map.ts'
 
-/** Of names that were compared before; they go with the records that have them. */
+/** Caches each record's skeleton for as long as the record exists. */
 const known = new WeakMap<object, { name: string; skeleton: string }>()
 
 /**
- * Refuses a name that people would take for another one, such as `раvel` with two Cyrillic letters for `pavel`: both have the same
+ * Rejects a name that is confusable with an existing one, such as `раvel` with 2 Cyrillic letters and `pavel`: both have the same
  * skeleton (UTS 39, section 4).
- * @param taken records with a name; one with the name itself is not meant, nor the one with the id `own`
+ * @param taken the existing records. Those with exactly this name, or with the id `own`, are ignored.
  * @throws HoldfastError `name-taken`
  */
 export async function refuseLookAlike(
@@ -45,14 +45,14 @@ export async function lookAlikesIn<T extends { name: string }>(
   return records.where(bySkeleton, skeletonOf(name))
 }
 
-/** What all names that look like this one have in common, and nobody can read it from: SHA-256, hex. */
+/** The SHA-256 of the name's skeleton, in hex. It is equal for all confusable names, and does not contain the name in clear. */
 export async function lookHash(name: string): Promise<string> {
   const skeletonOf = await skeletons()
   return createHash('sha256').update(skeletonOf(name)).digest('hex')
 }
 
 export async function skeletons(): Promise<(text: string) => string> {
-  // A tenth of a second to load, and few nodes ever make a name.
+  // The library is loaded on demand, because that takes 0.1 s and few nodes ever create a name.
   const { default: replaceLookAlikes } = await import('unhomoglyph')
   return (text) => replaceLookAlikes(text.normalize('NFD')).normalize('NFD')
 }

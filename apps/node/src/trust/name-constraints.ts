@@ -13,20 +13,20 @@ import { Networks } from '../platform/networks.ts'
 import { childAt, childrenOf, contextClass, extensionOf, isTagged } from './der.ts'
 
 export interface PermittedNames {
-  /** Each with all names below it. */
+  /** Each name includes its subdomains. */
   hostnames: readonly string[]
-  /** Single ones, or networks such as 10.0.0.0/8. */
+  /** Single addresses, or networks such as 10.0.0.0/8. */
   addresses: readonly string[]
 }
 
-/** What is no public site anywhere. Every authority of a facility permits it. */
+/** The names and addresses that no public site can have. Every facility CA permits them. */
 const notPublic: PermittedNames = {
   // mDNS (RFC 6762), and this machine itself (RFC 6761).
   hostnames: ['local', 'localhost'],
   addresses: localNetworks,
 }
 
-/** What is not public, and these names, addresses and networks. */
+/** The private names and addresses, plus the given names, addresses and networks. */
 export function permittedWith(names: readonly string[]): PermittedNames {
   const isAddress = (name: string) => isIP(name.split('/')[0] ?? '') !== 0
   const more = (known: PermittedNames[keyof PermittedNames], added: string[]) => [
@@ -42,7 +42,7 @@ export function permittedWith(names: readonly string[]): PermittedNames {
   }
 }
 
-/** Those that are public; a single address as people write it. */
+/** The public names and addresses among the permitted ones. A single address is written without a prefix length. */
 export const publicOf = ({ hostnames, addresses }: PermittedNames): string[] => [
   ...hostnames.filter((name) => !notPublic.hostnames.includes(name)),
   ...addresses
@@ -50,7 +50,7 @@ export const publicOf = ({ hostnames, addresses }: PermittedNames): string[] => 
     .map((address) => address.replace(/(?<=\..*)\/32$|(?<=:.*)\/128$/, '')),
 ]
 
-/** Whether an authority with these limits may issue for a host name or an address; null: it has none. */
+/** Whether a CA with these constraints may issue for a host name or an address. Null stands for an unconstrained CA. */
 export function permits(permitted: PermittedNames | null, name: string): boolean {
   if (permitted === null) return true
   if (isIP(name) !== 0) return new Networks(permitted.addresses).has(name)
@@ -58,10 +58,7 @@ export function permits(permitted: PermittedNames | null, name: string): boolean
   return permitted.hostnames.some((each) => wanted === each || wanted.endsWith(`.${each}`))
 }
 
-/**
- * Those names for which the authority of a certificate may issue. Clients refuse a whole certificate for a single one that is not
- * permitted.
- */
+/** Filters the names to those that the CA permits, because clients reject a whole certificate if one of its names is not permitted. */
 export function permittedOf(
   authority: string,
   { hostnames, ipAddresses }: { hostnames: readonly string[]; ipAddresses: readonly string[] },
@@ -88,7 +85,7 @@ export function nameConstraints({ hostnames, addresses }: PermittedNames): Buffe
   return Buffer.from(new Sequence({ value: [permitted] }).toBER())
 }
 
-/** What the authority of a certificate may issue for; null: it is not limited. */
+/** The name constraints of a CA certificate, or null if it has none. */
 export function permittedNames(certificate: string): PermittedNames | null {
   const constraints = extensionOf(new X509Certificate(certificate), nameConstraintsId)
   if (constraints === undefined) return null

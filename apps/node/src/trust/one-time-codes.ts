@@ -1,19 +1,19 @@
-/** One-time codes by time (RFC 6238), as apps make them by default: SHA-1, six digits, a new one every 30 seconds. */
+/** Time-based one-time passwords (TOTP, RFC 6238) with the defaults of authenticator apps: SHA-1, 6 digits, a 30-second period. */
 import { HOTP, Secret } from 'otpauth'
 
 export const codePeriodMs = 30_000
 
 export interface MatchedCode {
-  /** Number of the period whose code it is, as the app counts; a later code has a higher one. */
+  /** The time step of the code, by the app's clock. A later code has a higher one. */
   counter: number
-  /** Periods by which that is later than expected. */
+  /** The number of time steps by which the code is ahead of the expected one. */
   ahead: number
 }
 
 /**
- * The period whose code was typed, or null.
- * @param at ms since 1970 by the app's clock, as far as that is known
- * @param window periods before and after that are tried
+ * Finds the time step that a typed code belongs to. Returns null if none matches.
+ * @param at the estimated time on the app's clock, in ms since 1970
+ * @param window the number of steps to try before and after that time
  */
 export function matchCode(
   secret: string,

@@ -11,17 +11,17 @@ const serverAuth = '1.3.6.1.5.5.7.3.1'
 
 export const isRelayFolder = (dataFolder: string): boolean => existsSync(trustPaths(dataFolder).home)
 
-/** File of the CA whose certificate is shown at the port of a node: through a relay, a node at home answers. */
+/** The file of the CA that issued the certificate presented on this node's port. On a relay, a core node presents it. */
 export const answeringAuthority = (dataFolder: string): string =>
   trustPaths(dataFolder)[isRelayFolder(dataFolder) ? 'home' : 'authority']
 
 /**
- * Asks the node of this machine, which has to show a certificate of its own CA. Its dates do not count: a machine whose clock is
- * wrong must be able to say so, and to be put right. Nothing is sent before the certificate is checked.
+ * Sends a request to the node on this machine, which must present a certificate from its own CA. Validity dates are ignored, so that a
+ * node with a wrong clock can still report that and be corrected. Nothing is sent before the certificate is checked.
  * @param ca PEM
  */
 export function askOwnNode(ca: string, options: RequestOptions, body?: string): ClientRequest {
-  // A connection that is used again would not be checked.
+  // There is no agent, because a reused connection would skip the check.
   const call = request({ ...options, ca, rejectUnauthorized: false, agent: false })
   call.once('socket', (socket) => {
     socket.once('secureConnect', () => {

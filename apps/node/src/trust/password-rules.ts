@@ -3,8 +3,8 @@ import { type PasswordRules, passwordFault, passwordStem } from '@holdfast/api/c
 import { isCommonPassword } from './common-passwords.ts'
 
 /**
- * Refuses a password that is too short or that is guessed first.
- * @throws HoldfastError `weak-password` that says what to do instead
+ * Rejects a password that is too short or easy to guess.
+ * @throws HoldfastError `weak-password`, with advice for the user
  */
 export function checkPassword(password: string, rules: PasswordRules): void {
   const fault = passwordFault(password, rules)
@@ -17,7 +17,7 @@ export function checkPassword(password: string, rules: PasswordRules): void {
     )
 }
 
-/** A password of at least so many characters is not a new one because of a few digits and signs around it. */
+/** A leaked password of at least this length still counts as leaked when a few digits or symbols are added around it. */
 const coreCharacters = 8
 const fewAround = 4
 

@@ -16,16 +16,16 @@ const currentPrefix = `$argon2id$v=19$m=${parameters.memoryCost},t=${parameters.
 const saltBytes = 16
 
 export const passwordLimits = {
-  /** Hashes waiting, of each rank; at about 20 ms each the last one waits little over a second. More are refused with `busy`. */
+  /** The queue length per rank. At about 20 ms per hash, the last request waits just over 1 s. Further ones get `busy`. */
   waitingHashes: 64,
 } as const
-/** The thread's 10 MB are given back when nobody signs in for a while. */
+/** The thread stops after this idle time, which frees its 10 MB. */
 const restAfterMs = 30_000
 
-/** Who is served first when many wait: people who sign in from where they have before, and those who are signed in. */
+/** The queue priority. `known` is served first: users who are signed in, or who sign in from a source that they have used before. */
 export type Rank = 'known' | 'stranger'
 
-/** Hashes and checks passwords, one at a time, in a thread of low priority. Those who wait take turns, by `who` asks. */
+/** Hashes and verifies passwords one at a time, in a low-priority thread. Waiting requests are served round-robin by `who`. */
 export class Passwords {
   readonly #thread: ThreadCalls<HashCalls>
   #isRunning = false
@@ -59,9 +59,9 @@ export class Passwords {
   }
 
   /**
-   * Whether the password belongs to the stored hash. For a person who does not exist, or has no password, pass null: it
-   * answers false and takes the same time, so that names cannot be found out by the clock.
-   * @throws HoldfastError `busy` when too many hashes wait
+   * Whether the password matches the stored hash. Pass null for a user who does not exist or has no password: the result is false and
+   * takes just as long, so that timing does not reveal which names exist.
+   * @throws HoldfastError `busy` if too many requests are waiting
    */
   async verify(
     stored: string | null,
@@ -86,7 +86,7 @@ export class Passwords {
     try {
       return await work()
     } finally {
-      // The turn goes straight to the next, so that nobody who comes now is before them.
+      // The slot passes directly to the next waiter, so that a new request cannot jump the queue.
       const { known, stranger } = this.#waiting
       const [next] = (known.length > 0 ? known : stranger).take({ items: 1, size: 1 })
       if (next !== undefined) next()
@@ -96,7 +96,8 @@ export class Passwords {
 
   #turn(rank: Rank, who: string): Promise<void> {
     const waiting = this.#waiting[rank]
-    // Nobody fills it for all: people who have nothing waiting always have room, and strangers could be anybody.
+    // A known user with nothing queued is always admitted, so that nobody can fill the queue for everyone. Unauthenticated clients get no
+    // such exception, because they can claim any identity.
     const hasRoom =
       waiting.length < passwordLimits.waitingHashes || (rank === 'known' && waiting.of(who) === 0)
     if (!hasRoom)
@@ -110,7 +111,7 @@ function prepare(password: string): string {
   return password.normalize('NFKC')
 }
 
-/** A hash that no password has, in today's parameters: its digest is random. */
+/** A hash with the current parameters that no password matches, because its digest is random. */
 function impossibleHash(): string {
   const part = (bytes: number) => randomBytes(bytes).toString('base64').replace(/=+$/, '')
   const { memoryCost, timeCost, parallelism, outputLen } = parameters

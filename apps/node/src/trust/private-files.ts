@@ -6,7 +6,7 @@ import { TrustFileError } from './errors.ts'
 const folderMode = 0o700
 const othersMask = 0o077
 
-/** Makes a folder that only its owner can enter; an existing one is narrowed to that, since it holds secrets only. */
+/** Creates a folder that only its owner can access. An existing folder gets the same mode, since it holds only secrets. */
 export async function ensurePrivateFolder(folder: string): Promise<void> {
   try {
     await ensureDir(folder, folderMode)
@@ -17,7 +17,7 @@ export async function ensurePrivateFolder(folder: string): Promise<void> {
 }
 
 /**
- * Replaces a file that only its owner can read, whole or not at all.
+ * Atomically replaces a file that only its owner can read.
  * @throws TrustFileError
  */
 export async function writePrivately(file: string, text: string): Promise<void> {
@@ -41,7 +41,7 @@ export function readPrivateText(file: string): string | null {
     throw unreadable(file, error)
   }
   try {
-    // The open file is asked, not the name, which could be another file by now.
+    // The mode is read from the descriptor, because the path could refer to another file by now.
     const mode = fstatSync(descriptor).mode & 0o777
     if ((mode & othersMask) !== 0) {
       const shown = mode.toString(8).padStart(4, '0')

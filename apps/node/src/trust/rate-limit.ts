@@ -6,13 +6,13 @@ import { type Lru, lru } from '../platform/lru.ts'
 import { addressesOf, throughEdge } from '../platform/networks.ts'
 
 export interface RateLimit {
-  /** What one key may spend at once. */
+  /** The capacity of each key's bucket. */
   burst: number
-  /** What one key gets back per second, up to `burst`. */
+  /** The refill rate, up to `burst`. */
   perSecond: number
   /**
-   * Keys remembered at once. The key that was quiet longest is forgotten first: its bucket is the fullest, so that
-   * forgetting it gives away the least.
+   * The number of keys tracked. The least recently used key is evicted first: its bucket is the fullest, so that evicting it weakens
+   * the limit least.
    */
   maxKeys: number
 }
@@ -40,7 +40,7 @@ export class RateLimiter {
     return this.#buckets.size
   }
 
-  /** Spends `cost` of the key's bucket when there is so much; false spends nothing. */
+  /** Takes `cost` tokens from the key's bucket. If there are too few, takes nothing and returns false. */
   take(key: string, cost = 1): boolean {
     const bucket = this.#touch(key)
     if (bucket.left < cost) return false
@@ -48,7 +48,7 @@ export class RateLimiter {
     return true
   }
 
-  /** Spends `cost` whether it is there or not. Milliseconds until the key owes nothing; 0: it does not. */
+  /** Takes `cost` tokens even if the balance becomes negative. Returns the time in ms until the debt is repaid, or 0 if there is none. */
   charge(key: string, cost = 1): number {
     const bucket = this.#touch(key)
     bucket.left -= cost
@@ -59,7 +59,7 @@ export class RateLimiter {
   waitMs(key: string, cost = 1): number {
     if (cost > this.#limit.burst) return Number.POSITIVE_INFINITY
     const bucket = this.#buckets.peek(key)
-    // What was there at the last refill is there now, whatever time it is.
+    // A bucket only gains tokens over time, so the clock need not be read if it had enough at its last refill.
     if (bucket === undefined || bucket.left >= cost) return 0
     const left = this.#leftAt(bucket, this.#clock.monotonic())
     return left >= cost ? 0 : Math.ceil(((cost - left) / this.#limit.perSecond) * 1000)
@@ -75,7 +75,7 @@ export class RateLimiter {
     this.#buckets.clear()
   }
 
-  /** Gives back what one `take` spent, and no more. */
+  /** Refunds the cost of one `take`. */
   giveBack(key: string, cost = 1): void {
     const bucket = this.#touch(key)
     bucket.left = Math.min(this.#limit.burst, bucket.left + cost)
@@ -101,8 +101,8 @@ export class RateLimiter {
 }
 
 /**
- * The key under which a remote address is limited: an IPv4 address (also when mapped into IPv6) by itself, an IPv6
- * address by its /64, since one host has all of it (RFC 4291, section 2.5.1).
+ * The rate-limit key of a remote address. An IPv4 address, even if mapped into IPv6, is its own key. An IPv6 address is reduced to its
+ * /64, because a single host can use that whole network (RFC 4291, section 2.5.1).
  */
 export function addressKey(remote: string): string {
   const [known, told, name] = addressesOf(remote)

@@ -20,7 +20,7 @@ export function newRecoveryCodes(count = recoveryCodeCount): RecoveryCode[] {
   return [...codes].map((code) => ({ code, hash: digest(code) }))
 }
 
-/** The code as it was handed out, from what somebody typed; null when it cannot be one. */
+/** Converts typed input to the code's canonical form. Returns null if it cannot be a recovery code. */
 export function normaliseRecoveryCode(typed: string): string | null {
   const digits = normaliseCode(typed, codeCharacters)
   return digits === null ? null : groupCode(digits)

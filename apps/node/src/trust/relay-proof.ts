@@ -1,6 +1,6 @@
 /**
- * How a relay proves what it says of a connection: by the key by which home knows it. A proof is the public key, P-256, as x and y, and the
- * signature over what is said and this key (ECDSA with SHA-256).
+ * A relay signs its claims about a connection with the key that authenticates it to the core. A proof consists of the P-256 public key
+ * (x and y), followed by a signature over the claims and that key (ECDSA with SHA-256).
  */
 import {
   createHash,
@@ -29,11 +29,11 @@ export function prover(jwk: JsonWebKey): Prove {
   return (said) => Buffer.concat([own, sign('sha256', Buffer.concat([said, own]), key)])
 }
 
-/** @param keys thumbprints (RFC 7638) of those who are believed; nothing is computed for others */
+/** @param keys the thumbprints (RFC 7638) of the trusted keys. A proof with any other key is rejected before its signature is checked. */
 export function isProven(said: Uint8Array, proof: Buffer, keys: readonly string[]): boolean {
   const own = proof.subarray(0, keyBytes)
   const [x, y] = [own.subarray(0, coordinateBytes), own.subarray(coordinateBytes)]
-  // The members in the order that the thumbprint asks for.
+  // RFC 7638 requires the members in this order.
   const jwk = { crv: 'P-256', kty: 'EC', x: x.toString('base64url'), y: y.toString('base64url') }
   if (!keys.includes(createHash('sha256').update(JSON.stringify(jwk)).digest('base64url'))) return false
   const key = plain(createPublicKey({ key: jwk, format: 'jwk' }))

@@ -1,11 +1,11 @@
 /**
- * To which name passkeys belong (WebAuthn's relying party), and from which pages they are taken. Browsers offer a passkey
- * on the pages of its name and below it: registered for `hall.internal`, it works at every `NODE.hall.internal`.
+ * Determines the WebAuthn relying party id, and the origins from which passkeys are accepted. Browsers offer a passkey on its relying
+ * party's domain and all subdomains: one that is registered for `hall.internal` works at every `NODE.hall.internal`.
  */
 
 /**
- * The name for a page at `host`: the shortest of the node's names that covers it. Null when the node does not go by that
- * name, and for addresses, for which there are no passkeys.
+ * The relying party id for a page at `host`: the shortest of the node's names that equals `host` or is a parent domain of it. Null if
+ * `host` is not one of the node's names, or is an IP address, for which passkeys do not exist.
  */
 export function relyingParty(host: string, names: readonly string[]): string | null {
   const page = host.toLowerCase()
@@ -15,8 +15,8 @@ export function relyingParty(host: string, names: readonly string[]): string | n
 }
 
 /**
- * The page that a response came from, as its origin, if it is one of the node's. The port is not compared: behind a
- * forwarded one the browser knows another than the node.
+ * The origin of a WebAuthn response, or null unless it is one of the node's. The port is not compared, because with port forwarding
+ * the browser sees a different port than the node.
  */
 export function ownOrigin(clientDataJson: string, names: readonly string[]): string | null {
   try {

@@ -2,15 +2,15 @@ import { createHash } from 'node:crypto'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Clock } from '../platform/clock.ts'
 
-/** 128 bits of a hash stand for an entry, so that a long identifier costs no more memory than a short one. */
+/** An entry is stored as 128 bits of its hash, so that a long identifier costs no more memory than a short one. */
 const digestBytes = 16
 
 export interface ReplayBounds {
   /** An entry is remembered at least so long, and less than three times as long. */
   keepMs: number
-  /** Entries of one owner in one generation, of which there are two. */
+  /** The limit for one owner in each of the 2 generations. */
   perOwner: number
-  /** Entries of all, beyond which only owners with few are served. */
+  /** The limit for all owners together. Beyond it, only owners with fewer than `few` entries are admitted. */
   inAll: number
   few: number
 }
@@ -23,8 +23,8 @@ interface Generation {
 const empty = (): Generation => ({ byOwner: new Map(), size: 0 })
 
 /**
- * Remembers what was seen for a while, in two generations of which the older is dropped whole. An owner whose part is full is
- * refused, as forgetting would let a replay through; the others are not.
+ * A replay cache with 2 generations, of which the older is dropped as a whole. An owner who has reached the quota is rejected, because
+ * evicting entries would allow a replay. Other owners are not affected.
  */
 export class ReplayGuard {
   readonly #bounds: ReplayBounds
@@ -40,8 +40,8 @@ export class ReplayGuard {
   }
 
   /**
-   * True the first time, false when this owner's identifier was admitted before.
-   * @throws HoldfastError `rate-limited` when no more can be remembered of the owner
+   * Returns true the first time, and false if this owner has used the identifier before.
+   * @throws HoldfastError `rate-limited` if the owner has reached the quota
    */
   admit(owner: string, identifier: string): boolean {
     this.#turn()

@@ -1,4 +1,4 @@
-/** Short secrets in replicated state, sealed by AES-256-GCM: the database alone does not give them away. */
+/** Encrypts short secrets in the replicated state with AES-256-GCM, so that the database alone does not reveal them. */
 import { createCipheriv, createDecipheriv, createPrivateKey, hkdfSync, randomBytes } from 'node:crypto'
 
 const algorithm = 'aes-256-gcm'
@@ -6,7 +6,7 @@ const ivBytes = 12
 const tagBytes = 16
 export const sealingKeyBytes = 32
 
-/** A key that everybody derives who has the private key, PEM. `purpose` keeps keys for different things apart. */
+/** Derives an encryption key from a private key in PEM. Each `purpose` yields an independent key. */
 export function sealingKeyOf(privateKey: string, purpose: string): Buffer {
   const { d = '' } = createPrivateKey(privateKey).export({ format: 'jwk' })
   return Buffer.from(
@@ -14,7 +14,7 @@ export function sealingKeyOf(privateKey: string, purpose: string): Buffer {
   )
 }
 
-/** @param place what the secret belongs to: sealed for another place it does not open */
+/** @param place identifies what the secret belongs to. It is authenticated as associated data, so decryption needs the same value. */
 export function seal(key: Uint8Array, secret: string, place: string): string {
   const iv = randomBytes(ivBytes)
   const cipher = createCipheriv(algorithm, key, iv).setAAD(Buffer.from(place))
@@ -22,7 +22,7 @@ export function seal(key: Uint8Array, secret: string, place: string): string {
   return Buffer.concat([iv, cipher.getAuthTag(), sealed]).toString('base64url')
 }
 
-/** @throws Error when the key or the place is another one, or the text was changed */
+/** @throws Error if the key or the associated data differs, or the ciphertext was altered */
 export function unseal(key: Uint8Array, text: string, place: string): string {
   const bytes = Buffer.from(text, 'base64url')
   const decipher = createDecipheriv(algorithm, key, bytes.subarray(0, ivBytes), { authTagLength: tagBytes })

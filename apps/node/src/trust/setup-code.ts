@@ -12,7 +12,7 @@ export const setupCodeCharacters = 8
 const codeCharacters = setupCodeCharacters
 /** A person who mistypes has five tries and then one in half a minute. */
 const perRemote = { burst: 5, perSecond: 1 / 30, maxKeys: 1000 }
-/** All remotes together try at most once a second on average: one in ten million of the codes in a day. */
+/** All addresses together get 1 attempt per second on average, which covers 1 in 10 million of the possible codes per day. */
 const overall = { burst: 60, perSecond: 1, maxKeys: 1 }
 const everybody = 'all'
 
@@ -63,7 +63,7 @@ export class SetupCode {
   }
 
   /**
-   * The code, for a check that does not show what was typed; each call counts as a try until it is `forgiven`.
+   * Returns the code for a check in which the client does not send it. Each call counts as an attempt until `forgive` is called.
    * @throws HoldfastError `already-set-up`, `locked-out`
    */
   attempt(remote: string): { code: string; forgive: () => void } {
@@ -74,13 +74,13 @@ export class SetupCode {
     return { code, forgive: () => this.#forgive(key) }
   }
 
-  /** Ends the code for good. */
+  /** Invalidates the code permanently. */
   finish(): void {
     this.#code = null
     rmSync(this.#file, { force: true })
   }
 
-  /** The right code costs nothing: a backup that is uploaded brings it thousands of times. */
+  /** Refunds a correct attempt, because the upload of a backup sends the code thousands of times. */
   #forgive(key: string): void {
     this.#perRemote.forgive(key)
     this.#overall.giveBack(everybody)

@@ -74,7 +74,7 @@ export class SnmpKeys {
     }
   }
 
-  /** @param message with zeros in place of the code */
+  /** @param message the message with zeros in place of the MAC */
   mac(message: Buffer, engine: Engine): Buffer {
     const key = this.#localize(this.#authKey, engine)
     return createHmac(this.#hash, key).update(message).digest().subarray(0, this.macBytes)

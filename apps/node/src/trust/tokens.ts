@@ -3,7 +3,7 @@ import { createHash, hash, randomBytes, timingSafeEqual } from 'node:crypto'
 /** 256 bits: guessing is hopeless, so a plain hash protects a stored token as well as a slow one would. */
 const tokenBytes = 32
 const tokenPattern = /^(?:hf_)?[A-Za-z0-9_-]{43}$/
-/** Begins the token of a program: who finds one in a file knows what it is. */
+/** The prefix of a program's token, which makes the token recognizable when it is found in a file. */
 const programPrefix = 'hf_'
 
 /** Begins a browser's failover token. No other token contains a dot. */
@@ -39,10 +39,10 @@ export function isSessionToken(text: string): boolean {
   return tokenPattern.test(text)
 }
 
-/** Whether it is, or was before a part of it got lost, the token of a program. */
+/** Whether the text has the prefix of a program's token, even if the rest is truncated. */
 export const looksLikeProgramToken = (text: string): boolean => text.startsWith(programPrefix)
 
-/** Compares two secrets in a time that tells nothing about where, or in what length, they differ. */
+/** Compares 2 secrets in constant time, revealing neither where they differ nor whether their lengths do. */
 export function secretsEqual(a: string, b: string): boolean {
   const digest = (text: string) => createHash('sha256').update(text).digest()
   return timingSafeEqual(digest(a), digest(b))
