@@ -4,8 +4,8 @@ import { sleep } from './sleep.ts'
 const tooManyRequests = 429
 
 /**
- * Sends again when the node says that the caller is over a budget: 429 with `Retry-After`, and nothing was done. Any other
- * 429, such as that of too many wrong passwords, is an answer like all others.
+ * Retries a request that the node rate-limited: a 429 with `Retry-After` means that the request had no effect. Any other 429, such as
+ * the one after too many wrong passwords, is returned to the caller.
  */
 export async function withinBudget(
   send: () => Promise<Response>,

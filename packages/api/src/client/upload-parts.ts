@@ -3,21 +3,21 @@ import { uploadChunkBytes } from '../contract/uploads.ts'
 import { passes } from './errors.ts'
 import { sleep } from './sleep.ts'
 
-/** Of one part, with the wait between them: a node that restarts, or a link that broke, is back by then. */
+/** The attempts per part, and the delay between them. Together they outlast a node restart or a brief network outage. */
 const partTries = 30
 const partAgainMs = 1_000
 
 export interface PartedFile {
   /** Bytes. */
   size: number
-  /** `uploadChunkBytes` from there on, or what is left, in base64. */
+  /** Reads up to `uploadChunkBytes` from `offset`, as base64. */
   part: (offset: number) => Promise<string>
 }
 
-/** Answers with how many bytes the node has then. */
+/** Sends one part, and resolves with the number of bytes that the node has received so far. */
 export type SendPart = (part: { offset: number; data: string }) => Promise<{ bytes: number }>
 
-/** Sends a file to one node by ordinary calls, one part after the other. A part that is lost on the way is sent again. */
+/** Sends a file to one node as a sequence of API calls, one per part. A part is sent again after a transient failure. */
 export async function uploadInParts(
   file: PartedFile,
   send: SendPart,
@@ -30,7 +30,8 @@ export async function uploadInParts(
         await send({ offset, data })
         break
       } catch (error) {
-        // Only its answer was lost. If it is something else that the node lacks, it refuses the next part too.
+        // A conflict on a retry means that the part arrived and only the response was lost. If the conflict has another cause, the node
+        // rejects the next part too.
         if (tries > 1 && error instanceof HoldfastError && error.code === 'conflict') break
         if (!passes(error) || tries === partTries) throw error
         await sleep(againMs)

@@ -1,7 +1,7 @@
 /**
- * Uploads files by tus 1.0.0 (docs/reference/client-protocol.md, Files), in browsers and in Node. A connection that breaks is taken up
- * where it stopped. A node that stays away is left, and at the next one the upload begins again. The content is one request, unless
- * a proxy rejects its size.
+ * Uploads files with tus 1.0.0 (docs/reference/client-protocol.md, Files), in browsers and in Node. After a broken connection, the
+ * upload resumes where it stopped. If the node stays unreachable, the upload fails over to the next node and restarts there. The
+ * content is sent in one request, unless a proxy rejects its size.
  */
 import {
   DefaultHttpStack,
@@ -19,57 +19,58 @@ import { NodeList } from './node-list.ts'
 import { FileChangedError, ProxyLimitError, smallerPart } from './upload-errors.ts'
 
 export interface UploadOptions {
-  /** Addresses of nodes, the best first; or a list shared with a `Client`. */
+  /** The nodes' URLs in order of preference, or a list that is shared with a `Client`. */
   urls: readonly string[] | NodeList
-  /** Session token; without one the browser's session cookie speaks. */
+  /** The session token. Without one, the browser's session cookie is used. */
   token?: string
   deviceKey?: DeviceKey
   name: string
   /** Media type, such as `image/jpeg`. */
   type: string
-  /** Id of a small picture of it, uploaded before. */
+  /** The file id of a thumbnail that was uploaded earlier. */
   preview?: string
-  /** Bytes; needed where the content does not say them itself. */
+  /** The size in bytes. Required if it cannot be determined from the content, as with a stream. */
   size?: number
-  /** Called as it goes on, with the node that takes it; `sent` goes back to 0 when another node begins again. */
+  /** Reports progress and the receiving node. `sent` returns to 0 when the upload restarts on another node. */
   onProgress?: (sent: number, total: number, node: string) => void
-  /** Called when it stops for a while, with the node's reason if it gave one; `onProgress` tells when it goes on. */
+  /** Called when the upload is interrupted, with the node's reason if it gave one. `onProgress` is called when it resumes. */
   onBreak?: (reason?: string, refusal?: HoldfastError) => void
-  /** Ends the upload. What the node has of it is removed, and stays with the reason `paused`, to go on later. */
+  /** Aborts the upload and deletes the partial file on the node. With the abort reason `paused`, the file is kept for resuming. */
   signal?: AbortSignal
-  /** Address of an upload of the same content that was begun before, to go on with it. */
+  /** The URL of an earlier upload of the same content, to resume it. */
   begun?: string | undefined
-  /** Told the address of the upload, once there is one. */
+  /** Called with the upload's URL as soon as the node has assigned it. */
   onBegun?: (address: string) => void
-  /** How requests are made; in Node the one of client/node-files.ts knows the facility's CA. */
+  /** The HTTP implementation. In Node, the one in client/node-files.ts trusts the facility's CA. */
   httpStack?: HttpStack
 }
 
-/** What the content can be: a file of a browser, bytes, or a stream of a file on the disk in Node. */
+/** A browser's file, bytes, or in Node a file stream. */
 export type Content = ConstructorParameters<typeof Upload>[0]
 
-/** Waits between tries at one node, ms; each byte that arrives begins them again. */
+/** The delays between retries on one node. Any progress resets the sequence. */
 const retryDelaysMs = [0, 500, 1000, 2000, 4000, 8000]
-/** Nodes that an upload is tried at, without a byte more at any of them, before it is given up. */
+/** The upload fails after this many consecutive attempts on nodes without any further progress. */
 const attempts = 4
-/** A node that is silent for so long is asked whether it is there, ms. */
+/** After this long without activity, the client sends the node a health check. */
 const silenceMs = 20_000
-/** The same for one that has the whole file, and may look into it first. */
+/** Replaces `silenceMs` once the node has the whole file, because it may inspect the file before it responds. */
 const checkMs = 5 * 60_000
-/** One that does not say so within this time is away, ms. */
+/** A node that does not answer the health check within this time counts as unreachable. */
 const answerMs = 5_000
-/** Questions in a row. Kernels take megabytes at once, which a line of 64 kbit/s needs a quarter of an hour for. */
+/** The limit on consecutive health checks. Kernels buffer megabytes at once, which can take 15 minutes to drain at 64 kbit/s. */
 const mostQuestions = 60
 
 /**
- * @returns the file's id, to be named in `send`
- * @throws HoldfastError with the node's code, FileChangedError, ProxyLimitError, UnreachableError when no node took it, the signal's reason when it was aborted
+ * @returns the file's id, to be passed to `send`
+ * @throws HoldfastError with the node's code, FileChangedError, ProxyLimitError, UnreachableError if no node accepted the file, or the
+ *   signal's reason if the upload was aborted
  */
 export async function upload(content: Content, options: UploadOptions): Promise<string> {
   const nodes = NodeList.of(options.urls)
   // A file's size is fixed here, because a browser may look it up again.
   const sized = content instanceof Blob ? { size: content.size, ...options } : options
-  // A node that is asked again goes on with what it has.
+  // The upload URLs are remembered, so that a retry on the same node resumes its partial upload.
   const begun = new Set(options.begun === undefined ? [] : [options.begun])
   const onBegun = (address: string) => {
     begun.add(address)
@@ -124,7 +125,10 @@ async function demandUnchanged(content: Content, size = 0): Promise<void> {
   if (last?.byteLength !== 1) throw new FileChangedError()
 }
 
-/** Calls `onSilence` when nothing was heard for the time that was given last, and `ask` does not resolve either. */
+/**
+ * An inactivity watchdog. When the timeout last passed to `heard` expires, it calls `ask`, and `onSilence` unless that resolves in
+ * time.
+ */
 class Silence {
   readonly #ask: () => Promise<unknown>
   readonly #onSilence: () => void
@@ -173,7 +177,7 @@ function uploadTo(
     }
     request.setHeader('DPoP', await deviceKey.proof(proof))
   }
-  /** All of it is at the node: asks, by a part without content, whether it is taken too. @throws HoldfastError why not */
+  /** Checks with an empty PATCH that the node has accepted a fully transferred file. @throws HoldfastError if it rejected the file */
   const demandTaken = async (address: string, size: string) => {
     const question = requests.createRequest('PATCH', address)
     question.setHeader('Tus-Resumable', '1.0.0')
@@ -194,24 +198,24 @@ function uploadTo(
     reject(new UnreachableError(`${node} is not responding.`))
   })
   const end = () => {
-    // A paused one is kept only where the caller can find it again.
+    // A paused upload is kept only if the caller knows its URL, and so can resume it.
     const isKept = signal?.reason === 'paused' && running.url === known
     void running.abort(!isKept).catch(() => {})
   }
-  /** The node's part of the content is useless now. */
+  /** Deletes the partial upload, which is useless once the source has changed. */
   const discard = (cause: unknown) => {
     void running.abort(true).catch(() => {})
     reject(new FileChangedError(name, { cause }))
   }
   let known = begun
-  // One that breaks off leaves nothing that could be continued, so larger files are announced first.
+  // An interrupted creation request cannot be resumed, so only small files are sent with it. Larger ones follow in a second request.
   const isWhole = bytesOf(content, size) <= Math.min(limits.wholeFileBytes, partBytes)
   const running = new Upload(content, {
     endpoint: `${node}/files/uploads`,
     metadata: { filename: name, filetype: type, ...(preview === undefined ? {} : { preview }) },
     retryDelays: retryDelaysMs,
     chunkSize: partBytes,
-    // An upload is known to this page or process alone; nothing of it stays in the browser's storage.
+    // Only this page or process tracks the upload; nothing about it is written to the browser's storage.
     storeFingerprintForResuming: false,
     ...(size === undefined ? {} : { uploadSize: size }),
     ...(begun === undefined ? {} : { uploadUrl: begun }),
@@ -228,7 +232,8 @@ function uploadTo(
       if (request.getMethod() !== 'DELETE') await demandUnchanged(content, size)
       return sign(request)
     },
-    // The library begins a new upload after any refusal of HEAD, and takes a whole one for finished. What is thrown here is tried again.
+    // The library starts a new upload after any error response to HEAD, and treats a fully transferred upload as accepted. This hook
+    // prevents both by throwing, which makes the library retry.
     onAfterResponse: async (request, response) => {
       if (request.getMethod() !== 'HEAD') return
       const refusal = refusalIn(response)
@@ -240,7 +245,7 @@ function uploadTo(
     },
     onShouldRetry: (error) => {
       const refusal = refusalOf(error)
-      // After a connection that broke the node may still be writing, and says so.
+      // After a broken connection the node may still be writing the earlier request, and responds with `conflict`.
       const isTried = refusal === null || isTransient(refusal.code) || refusal.code === 'conflict'
       const cause = refusal === null || refusal.code === 'conflict' ? undefined : refusal
       if (isTried) onBreak?.(cause?.message, cause)
@@ -262,7 +267,7 @@ function uploadTo(
     },
   })
   const stop = () => {
-    // What the node is just beginning can be removed only when it has said where it is.
+    // An upload that the node is still creating can be deleted only once its URL is known (`onUploadUrlAvailable`).
     if (running.url !== null || isWhole) end()
     reject(signal?.reason ?? new ConnectionStoppedError('bad-request', 'The upload was cancelled.'))
   }
@@ -272,7 +277,7 @@ function uploadTo(
   return promise.finally(() => silence.end())
 }
 
-/** What the node answered instead of taking it; null: nothing that a node says. */
+/** The error with which the upload was rejected. Null if the failure is not a rejection, such as a network error. */
 function refusalOf({ originalResponse, causingError }: DetailedError): HoldfastError | null {
   if (causingError instanceof HoldfastError) return causingError
   // The library has no error code for a source that is shorter than `size`. A browser's network error is an event, not an Error.
@@ -286,6 +291,6 @@ function refusalIn(response: HttpResponse): HoldfastError | null {
   if (!isErrorCode(code)) return response.getStatus() === 413 ? new ProxyLimitError() : null
   const text = response.getHeader('Holdfast-Error-Text')
   if (text) return new HoldfastError(code, JSON.parse(decodeURIComponent(text)))
-  // An answer to HEAD has no words.
+  // A response to HEAD has no body.
   return new HoldfastError(code, response.getBody()?.trim() || 'The node cannot continue this upload now.')
 }

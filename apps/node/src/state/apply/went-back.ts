@@ -4,18 +4,24 @@ import { messageKey, seqOf } from '../keys.ts'
 
 export const wentBackAction = 'state.went-back'
 
-/** By channel id, the first and the last entry that people had and the state has not. */
+/** By channel id, the range of entries that clients have received but the state lacks. */
 export type LostEntries = Record<string, [from: number, to: number]>
 
 interface WentBack {
   lost: LostEntries
-  /** The random part of a new run's name, when it happened to the running process of a single node, and nobody knows when. */
+  /**
+   * The random part of the new timeline's id. Set if a single node was rolled back together with its running process, at an unknown
+   * time.
+   */
   again: string | null
-  /** A branch that parts from the one before at what is lost, and at what was stored from `sureUntil` on (ms since 1970). */
+  /**
+   * A new timeline that forks from the previous one before the lost entries, and before any entry stored at or after `sureUntil` (ms
+   * since 1970).
+   */
   fork?: { id: string; sureUntil: number | null }
 }
 
-/** This state is an earlier one than the facility had: clients have entries that it does not know, or the machine says so. */
+/** Records that the state was rolled back: clients have entries that it lacks, or the machine has reported the rollback. */
 const wentBack: Handler<WentBack> = (applying, { lost, again, fork }, actor) => {
   const known = Object.entries(lost).flatMap(([id, [from, to]]) => {
     const channel = applying.directory.channels.get(id)
@@ -34,7 +40,7 @@ const wentBack: Handler<WentBack> = (applying, { lost, again, fork }, actor) => 
   applying.audit(actor, { action: wentBackAction, target: 'facility', detail: { channels } })
 }
 
-/** Of the channels that were written to from a time on, the last entry before it. */
+/** For each channel with entries at or after `at`, the sequence number of its last entry before that time. */
 function headsBefore(applying: Applying, at: number): [channelNo: number, head: number][] {
   const written = [...applying.directory.channels.values()].filter(({ lastAt }) => lastAt >= at)
   return written.map(({ no }) => {

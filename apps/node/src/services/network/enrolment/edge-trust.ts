@@ -10,7 +10,7 @@ import { keyHash, publicKeyText, renewalDue } from '../../../trust/certificates.
 import { keepCourierKey } from '../../../trust/edge-key.ts'
 import { adoptTrust, type NodeNames, serves, trustPaths, writePair } from '../../../trust/files.ts'
 
-/** What home is asked for, with a new key, which stays here. */
+/** Creates a key pair and the certificate request for the core. The private key never leaves this node. */
 export function certificateRequest({ nodeName, hostnames, ipAddresses }: NodeNames): {
   request: EdgeCertify
   webKey: string
@@ -20,12 +20,12 @@ export function certificateRequest({ nodeName, hostnames, ipAddresses }: NodeNam
   return { request: { nodeName, webKey: publicKeyText(publicKey), addresses }, webKey: privateKey }
 }
 
-/** The certificate with which an edge node serves its clients: home issues it, and the next one before it ends. */
+/** Manages the certificate that an edge node presents to its clients. The core issues it, and renews it before it expires. */
 export class EdgeTrust {
   readonly #core: Pick<Authority, 'folder' | 'directory'>
   readonly #log: Pick<EdgeLog, 'requests'>
   readonly #home: HomePlace
-  /** What home has answered to since the start: it leaves out names that are taken. */
+  /** The last request that the core answered in this process. It is not repeated, since the core omits names that are already taken. */
   #asked = ''
   #wasOverlap = false
 
@@ -39,13 +39,13 @@ export class EdgeTrust {
     this.#home = home
   }
 
-  /** PEM of the authorities that home's certificate may be of: two while the CA is replaced. */
+  /** The CAs that may have issued the core's certificate, as PEM. There are 2 while the CA is being replaced. */
   authorities(): string {
     const { folder, directory } = this.#core
     return folder.trust.authority.certificate + (directory.settings.get('ca')?.certificate ?? '')
   }
 
-  /** @returns whether there is another certificate */
+  /** @returns whether the certificate was replaced */
   async renew(nowMs: number): Promise<boolean> {
     const { folder, directory } = this.#core
     const { authority, node } = folder.trust
@@ -63,7 +63,7 @@ export class EdgeTrust {
       ipAddresses: [...ipAddresses, ...more.filter((name) => isIP(name) !== 0)],
     }
     const isPresent = keyHash(ca) === keyHash(authority.certificate)
-    // An overlap has more certificates, and its end fewer.
+    // Extra certificates are needed while the old and new CA overlap, and must be dropped when the overlap ends.
     const isPlain = !isOverlap && !this.#wasOverlap && folder.trust.former === null
     if (isPresent && isPlain && serves(node.certificate, ca, { ...names, nowMs })) return false
     const asked = JSON.stringify([keyHash(ca), isOverlap, names])
@@ -71,7 +71,7 @@ export class EdgeTrust {
     const { request, webKey } = certificateRequest(names)
     const issued = await this.#log.requests.certify(request)
     if (issued === null) return false
-    // A node at home may not have the new CA yet.
+    // The core node that answered may not have the new CA yet.
     if (keyHash(issued.ca) !== keyHash(ca)) return false
     this.#asked = asked
     this.#wasOverlap = isOverlap

@@ -20,7 +20,7 @@ export interface EdgeJoinOptions {
   dataDir: string
   code: string
   nodeName: string
-  /** Where clients reach this node, beside the addresses that the machine has. */
+  /** The address at which clients reach this node, in addition to the machine's own addresses. */
   address?: string
 }
 
@@ -31,7 +31,7 @@ interface JoinedEdge {
 }
 
 /**
- * Makes a node that does not run, and is not set up, an edge node of the facility of the code; `serve` does the rest.
+ * Enrols a stopped node that is not set up as an edge node of the facility that issued the code. `serve` does the rest.
  * @throws HoldfastError `already-set-up`, `wrong-code`, …; UnreachableError; the data folder's errors
  */
 export async function joinEdge(options: EdgeJoinOptions): Promise<JoinedEdge> {
@@ -57,7 +57,7 @@ export async function joinEdge(options: EdgeJoinOptions): Promise<JoinedEdge> {
   }
 }
 
-/** Has the node of this folder, which is not set up, let in by home; it follows when it starts the next time. @throws as `joinEdge` */
+/** Asks the core to admit this folder's node, which is not set up. It follows the core from its next start. @throws like `joinEdge` */
 export async function enterAsEdge(
   folder: DataFolder,
   {
@@ -68,7 +68,7 @@ export async function enterAsEdge(
   }: Omit<EdgeJoinOptions, 'dataDir'> & { publicNames: readonly string[] },
 ): Promise<JoinedEdge> {
   const home = decodeEdgeCode(code)
-  // If this process ends before it is let in, the next one comes with the same key.
+  // The key is stored first, so that a retry after a crash presents the same key.
   const key = await makeEdgeKey(folder.path)
   const names = ownNames(address === undefined ? publicNames : [...publicNames, address])
   const { request, webKey } = certificateRequest({ nodeName, ...names })
@@ -94,7 +94,7 @@ export async function enterAsEdge(
     await keepCourierKey(folder.path, own.courierKey)
   }
   const urls = home.members.map((member) => httpsUrl(member.address, member.httpsPort))
-  // The last step, and atomic: from here on this is an edge node.
+  // This last step is atomic: once it commits, the node is an edge node.
   folder.nodeDb.transaction(() => {
     folder.saveIdentity({ ...folder.identity, nodeName, facility })
     keepHomePlace(new NodeValues(folder.nodeDb, systemClock), {

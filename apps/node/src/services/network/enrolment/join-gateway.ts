@@ -9,14 +9,14 @@ import { safeHostname } from '../../../data/own-names.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import { joinEdge } from './join-edge.ts'
 
-/** Containers start in any order: home may not be there yet. */
+/** The retry interval. Containers start in any order, so the core may not be running yet. */
 const againMs = 2000
 
 const invitationSchema = z.object({ code: z.string() })
 
 /**
- * Makes an empty data folder that of a gateway, by a grant that makes an invitation for each.
- * @throws HoldfastError and the data folder's errors: what waiting does not change
+ * Enrols an empty data folder as a gateway. The grant creates a separate invitation for each gateway.
+ * @throws HoldfastError and the data folder's errors, if retrying cannot help
  */
 export async function joinAsGateway({
   dataDir,
@@ -28,7 +28,7 @@ export async function joinAsGateway({
   logger: Logger
 }): Promise<void> {
   const grant = decodeGrantCode(await codeIn(codeFile, logger))
-  // The grant makes only so many.
+  // The invitation is reused across retries, because the grant creates only a limited number.
   let code: string | null = null
   for (;;) {
     try {
@@ -36,7 +36,7 @@ export async function joinAsGateway({
       await joinEdge({ dataDir, code, nodeName: safeHostname() })
       return
     } catch (error) {
-      // Another gateway was invited at the same moment, under the same number.
+      // Another gateway was invited concurrently under the same number, which replaced this invitation.
       const isReplaced = code !== null && error instanceof HoldfastError && error.code === 'wrong-code'
       if (isReplaced) code = null
       else if (!passes(error)) throw error
@@ -46,7 +46,7 @@ export async function joinAsGateway({
   }
 }
 
-/** The code is made when the node runs, which may have started together with its gateways. */
+/** Waits for the code file. The code is created on a running node, which may have started at the same time as its gateways. */
 async function codeIn(file: string, logger: Logger): Promise<string> {
   for (let told = ''; ; await sleep(againMs)) {
     try {

@@ -7,7 +7,7 @@ import { writePrivately } from '../../../trust/private-files.ts'
 
 export type RelayPlace = HomePlace & { relay: HomeNodes }
 
-/** What a relay knows of home, and keeps for its next start: where the nodes are, and by which CA it knows them. */
+/** Holds a relay's knowledge of the core, and persists it for the next start: the core nodes' addresses, and their CAs. */
 export class RelayCore {
   readonly name = 'home'
   readonly #host: Pick<Host, 'folder' | 'values' | 'logger'>
@@ -26,7 +26,7 @@ export class RelayCore {
 
   readonly authorities = (): string => this.#place.relay.authorities
 
-  /** Those that home has told of, then those of the invitation. */
+  /** The URLs that the core has reported, followed by those from the invitation. */
   readonly urls = (): string[] => {
     const told = this.members().flatMap(({ address, httpsPort }) =>
       address === null || httpsPort === null ? [] : [httpsUrl(address, httpsPort)],
@@ -41,7 +41,7 @@ export class RelayCore {
     keepHomePlace(this.#host.values, this.#place)
   }
 
-  /** Programs on this machine check by them who answers at its port. */
+  /** Writes the core's CAs to a file, with which local programs verify the certificate presented on the relay's port. */
   #keepAuthorities(): Promise<void> {
     const { folder, logger } = this.#host
     return writePrivately(trustPaths(folder.path).home, this.authorities()).catch((error: Error) =>
