@@ -49,7 +49,7 @@ import { setLeftMessagesAside } from './recovery/set-aside.ts'
 import { hearProofs } from './recovery/signed-generation.ts'
 
 const tickMs = 1000
-/** With one other voter, taking this node out of etcd needs its own vote; the leader asks for it within seconds. */
+/** With only 1 other voter, etcd needs this node's own vote to remove it. The leader asks for that vote within seconds. */
 const farewellVoteMs = 20_000
 
 export interface ClusterNodeOptions {
@@ -67,15 +67,15 @@ export interface ClusterNodeOptions {
   restart: (reason: string) => void
 }
 
-/** What the rest of the node is told. */
+/** Callbacks that notify the rest of the node. */
 export interface ClusterHooks {
-  /** The cluster began or ended to take changes. */
+  /** The cluster became writable or read-only. */
   writable: (writable: boolean, reason: Text | null) => void
-  /** This node must not serve clients for now; null: it may. */
+  /** This node is not ready to serve clients, for the given reason. Null means that it is ready. */
   unfit: (reason: Text | null) => void
 }
 
-/** A node's part in a cluster: its log engine, its links to the other members, and what it does for all when it leads. */
+/** A node's cluster membership: its log engine, its links to the other members, and the tasks that it runs as the leader. */
 export class ClusterNode {
   readonly log: EtcdLog
   readonly links: PeerLinks
@@ -96,7 +96,7 @@ export class ClusterNode {
   readonly versions: MemberVersions
   private readonly unapplied: UnappliedEntries
   readonly generations: LaterGeneration
-  /** To be told the branch that a client names: it may prove a recovery without this node. */
+  /** Call this with the timeline that a client presents, which may prove that the cluster was recovered without this node. */
   shownBranch: (branch: string) => void = () => {}
   private row: OwnRow | null = null
   private duties: LeaderTasks | null = null
@@ -125,7 +125,7 @@ export class ClusterNode {
       generation: membership.generation,
       adopts: adoptsOf(membership, this.places),
       waits: true,
-      // A copy of a member would take the member's messages from the other nodes.
+      // A clone of a member must not join Raft, where it would receive messages that are meant for the original.
       retired: membership.fencedBecause !== null || options.holds.has(copyHold),
       clientPort: config.etcdPort,
       credentials: this.keys.forEtcd,
@@ -159,7 +159,7 @@ export class ClusterNode {
         if (!writable) return
         this.ownAddress.confirm()
         void this.record.runNow()
-        // Not earlier: after an interrupted start this must be done again.
+        // This is recorded only once the cluster is writable, so that an interrupted first start is repeated.
         folder.membership.tookPart(membership.generation)
       },
     })
@@ -261,17 +261,17 @@ export class ClusterNode {
     return this.duties?.members ?? []
   }
 
-  /** Members that vote, and how many of them are there, this one included. */
+  /** The number of voters, and how many of them are available, including this node. */
   get voterCount(): { voters: number; healthy: number } | null {
     return this.attendance.voters
   }
 
-  /** Every member as the state names it. */
+  /** The members according to the replicated state. */
   get nodes(): NodeRecord[] {
     return [...(this.core?.directory.nodes.values() ?? [])]
   }
 
-  /** The oldest version that a member runs: what needs a newer one waits. */
+  /** The oldest version that any member runs. Features that need a newer one stay disabled. */
   get commonVersion(): string {
     return this.core === null ? this.o.version : commonVersion(this.core.directory)
   }
@@ -280,7 +280,7 @@ export class ClusterNode {
     return this.fenced !== null
   }
 
-  /** One line when this node must not serve; null: it may. */
+  /** Why this node is not ready to serve clients, in one line. Null if it is ready. */
   get unfitBecause(): Text | null {
     if (this.fenced !== null) return this.fenced
     const state = this.log.ownState
@@ -291,7 +291,7 @@ export class ClusterNode {
     return null
   }
 
-  /** Begins to take part. @throws PeerListenError */
+  /** Starts participating in the cluster. @throws PeerListenError */
   async start(core: Authority, hooks: ClusterHooks, httpsPort: number): Promise<void> {
     const { config, logger } = this.o
     this.core = core
@@ -337,7 +337,7 @@ export class ClusterNode {
     // A recovery continues without the other members.
     if (this.fenced === null) this.versions.start({ isAlone: this.o.membership.forceNew })
     this.hooks.unfit(this.unfitBecause)
-    // What happened before listeners were registered.
+    // The log may have become read-only before the hooks were registered.
     if (!this.log.writable) this.hooks.writable(false, this.log.reason)
   }
 
@@ -377,36 +377,36 @@ export class ClusterNode {
     })
   }
 
-  /** The other members of today, as far as their addresses are known. */
+  /** The other current members whose addresses are known. */
   peers(): readonly KnownPeer[] {
     return this.roster.peers()
   }
 
-  /** Memory has followed a commit that changed the nodes. */
+  /** Called after a commit that changed the nodes has been applied to the in-memory directory. */
   nodesChanged(): void {
     this.setPeers()
     this.roster.remember()
     this.generations.look()
-    // Who was removed is cut off at once.
+    // Disconnect removed members immediately.
     this.server?.recheck()
     const { nodes } = this.core?.directory ?? {}
     if (nodes !== undefined && nodes.size > 0 && !nodes.has(this.nodeId) && this.log.ownState === 'online')
       this.fence(removedText, farewellVoteMs)
   }
 
-  /** Shows new certificates from now on. Open connections stay: this node is known by its key, which is the same. */
+  /** Presents the new certificates on new connections. Open ones stay valid, because peers identify this node by its unchanged key. */
   reload(): void {
     this.server?.reload()
   }
 
-  /** Takes this node out of service for good: its own log says so. @param votesMs how long its etcd still votes */
+  /** Fences this node permanently, because its own log shows its removal. @param votesMs how long its etcd keeps voting */
   private fence(reason: NodeText, votesMs: number): void {
     if (this.fenced !== null) return
     this.o.folder.membership.update({ fencedBecause: inEnglish(reason) })
     this.retire(reason, votesMs)
   }
 
-  /** The same until the next start. */
+  /** Fences this node until its next start. */
   private retire(reason: NodeText, votesMs = 0): void {
     if (this.fenced !== null) return
     this.fenced = reason
@@ -415,7 +415,7 @@ export class ClusterNode {
     void this.log.retire(reason, votesMs)
   }
 
-  /** Asks a node whether it has taken over the state; a learner can tell it by the peer link alone. */
+  /** Asks a node whether it has installed the state. A learner can report that only over the peer link. */
   private async hasState(nodeId: string): Promise<boolean> {
     const peer = this.peers().find((each) => each.nodeId === nodeId)
     if (peer === undefined) return false
@@ -452,7 +452,7 @@ export class ClusterNode {
     this.places.keep()
   }
 
-  /** Keeps this node's own row up to date, and writes what happened while nothing could be written. */
+  /** Keeps this node's row up to date, and records the events that occurred while the cluster was read-only. */
   private async announce(): Promise<void> {
     const { core, log, row } = this
     if (core === null || row === null || !log.writable || this.unfitBecause !== null) return
@@ -483,8 +483,8 @@ export class ClusterNode {
   }
 
   /**
-   * A member, known by its key, has a newer state than this node, in which this node is not a member: it was removed while it
-   * was off. One that takes part in Raft is a member, whatever others say.
+   * Handles an authenticated member's report that this node is missing from its newer state, and so was removed while it was down. The
+   * report is ignored while this node participates in Raft, which proves that it is a member.
    */
   private disowned(index: number, from: string): void {
     if (this.log.writable || index <= this.log.index || !this.core?.directory.nodes.has(this.nodeId)) return

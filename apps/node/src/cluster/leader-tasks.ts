@@ -10,12 +10,12 @@ import { SpaceRecovery } from './recovery/space-recovery.ts'
 
 const tickMs = 1000
 const compactMs = 10_000
-/** Entries are kept for an absent node while the log is smaller than this, bytes. */
+/** Entries are retained for an absent node while the log is smaller than this. */
 const keptLogBytes = 512 * 1024 * 1024
-/** And for no longer than this, ms. */
+/** Entries are retained for an absent node for at most this long. */
 const keptLogMs = 24 * 3600_000
 
-/** What the leader does for all: new members become voters, the log stays small. */
+/** The leader's maintenance tasks: it promotes learners to voters, and compacts the log. */
 export class LeaderTasks {
   readonly jobs: Job[]
   private readonly log: EtcdLog
@@ -29,7 +29,7 @@ export class LeaderTasks {
     log: EtcdLog
     directory: Directory
     logger: Logger
-    /** Whether a new node has taken over the state. */
+    /** Whether a new node has installed a snapshot of the state. */
     hasState: (nodeId: string) => Promise<boolean>
   }) {
     this.hasState = options.hasState
@@ -64,7 +64,7 @@ export class LeaderTasks {
   private async promote(): Promise<void> {
     for (const member of this.known) {
       if (!member.learner || member.name === '') continue
-      // A node restarts when it has received the state; as a voter it would be missing meanwhile.
+      // A node restarts to install the snapshot. If it were already a voter, the cluster would lack its vote meanwhile.
       if (!(await this.hasState(member.name).catch(() => false))) continue
       await this.log.client.promote(member.id)
       this.logger.info({ node: member.name }, 'promoted a learner to voter')
@@ -88,7 +88,7 @@ export class LeaderTasks {
       }
   }
 
-  /** Forgets the log up to what every member has on its disk. */
+  /** Compacts the log up to the revision that every member has stored durably. */
   private async compact(): Promise<void> {
     const target = this.forgettable()
     if (target <= this.compacted) return
@@ -106,7 +106,7 @@ export class LeaderTasks {
         least = Math.min(least, report.durableRevision)
         continue
       }
-      // A node that is away is waited for, within bounds; after that it receives the whole state.
+      // An absent node holds back compaction only within the size and time limits. After that it needs a full snapshot.
       const forgotten = large || (report !== undefined && reports.now() - report.heardAt > keptLogMs)
       if (!forgotten) least = Math.min(least, report?.durableRevision ?? 0)
     }

@@ -12,7 +12,7 @@ import type { ClusterNode } from './cluster-node.ts'
 
 const lookMs = 1000
 
-/** Looks once a second at what keeps this member from taking part or waits for its operator, and says what to do about it. */
+/** Raises alerts, with remedies, for conditions that keep this member from participating or need an operator. It checks every second. */
 export class MemberAlerts implements Part {
   readonly name = 'member-alerts'
   readonly jobs = [new Job({ name: 'member-alerts', everyMs: lookMs, run: () => this.#look() })]
@@ -28,7 +28,7 @@ export class MemberAlerts implements Part {
     const { log, ownAddress } = this.#cluster
     const { alerts, holds, folder } = this.#core
     const { etcdTrouble: trouble } = log
-    // A hold says what to do, and to follow both would lose what only this node has.
+    // A hold has its own instructions. Following the etcd remedy as well would destroy data that only this node has.
     const isTold = holds.reason !== null
     this.#say(
       'etcd',
@@ -53,7 +53,7 @@ export class MemberAlerts implements Part {
         ? msg`Some undelivered messages cannot be returned, because their senders are unknown or there are too many. They are in ${unreturned} on this node: give them to their senders, then delete the file.`
         : null,
     )
-    // The reason may be another one than when it began.
+    // The alert is raised again, because the reason may have changed since the cluster became read-only.
     if (isTold) alerts.clear('quorum')
     else if (!log.writable && log.reason !== null) alerts.raise('alert', 'quorum', asNodeText(log.reason))
   }

@@ -9,8 +9,8 @@ import type { ClusterNode } from './cluster-node.ts'
 import { confirmationsOf } from './membership/confirmations.ts'
 
 /**
- * A node that started reads and shows what it has, also when too few of the others are there; but a program that restarts
- * nodes one by one must not take the next one before this one takes part. So long /readyz waits for that.
+ * How long /readyz waits for a started node to participate. A rolling restart must not stop the next node before then. The wait is
+ * limited, because a node serves reads from its own state even without a quorum.
  */
 const joinPatienceMs = 60_000
 
@@ -34,14 +34,14 @@ export function standingOf(cluster: ClusterNode): Standing {
 export interface MemberPartOptions {
   core: Authority
   cluster: ClusterNode
-  /** Tells every client. */
+  /** Sends a frame to every client. */
   broadcast: (frame: ServerFrame) => void
-  /** Sends every client away. */
+  /** Disconnects every client. */
   drain: (reason: Text) => void
   httpsPort: () => number
 }
 
-/** Takes part in the cluster, and tells clients and alerts when it cannot. */
+/** Runs the node's cluster membership. It notifies clients and raises alerts when the cluster is read-only or the node is not ready. */
 export class MemberPart implements Part {
   readonly name = 'cluster'
   readonly committed = { node: () => this.#o.cluster.nodesChanged() }

@@ -14,23 +14,23 @@ import { grantSchema } from '../key-rotation/interconnect-grant.ts'
 import { askToJoin } from './ask-facility.ts'
 import { decodeJoinCode } from './join-code.ts'
 
-/** A cluster that elects its leader, or adds another node, refuses; the request is repeated for this long. */
+/** A cluster refuses admission during an election, or while it adds another node. The request is retried this often. */
 const patienceTries = 90
 const patienceMs = 1000
 /** Without a quorum, each refusal takes seconds. Callers must get its cause before their own timeout. */
 const retryLimitMs = 3 * 60_000
 
 export type Candidate = Omit<ClusterAdmit, 'secret'>
-/** Private keys that this node has made for its certificates, PEM. */
+/** The private keys that this node generated for its certificates, PEM. */
 interface OwnKeys {
   key: string
   webKey: string
 }
 
 /**
- * Has the node of this folder, which is not set up, admitted by the cluster of the code, and stores its membership; it takes
- * part when it starts the next time.
- * @throws as `requestAdmission`
+ * Asks the cluster that issued the code to admit this folder's node, which is not set up, and stores its membership. The node
+ * participates from its next start.
+ * @throws like `requestAdmission`
  */
 export async function enterCluster(
   folder: DataFolder,
@@ -39,7 +39,7 @@ export async function enterCluster(
   { nowMs, onWait, signal }: { nowMs: number; onWait?: (reason: string) => void; signal?: AbortSignal },
 ): Promise<Admission> {
   const { nodeId } = folder.identity
-  // If this process ends before it is a member, the next one may come with another key.
+  // The keys are not stored yet: after a crash, the cluster accepts a retry with different keys.
   const [between, web] = [createKeyPair(), createKeyPair()]
   const admission = await requestAdmission(
     code,
@@ -54,9 +54,9 @@ export async function enterCluster(
 }
 
 /**
- * Asks the members that the code names, one after the other, until one answers.
- * @param onWait told why the answer takes longer, once for each reason
- * @throws HoldfastError `wrong-code` and what else a member refuses; UnreachableError when none can be reached
+ * Tries the members listed in the code in order, until one responds.
+ * @param onWait called once for each distinct reason for a delay
+ * @throws HoldfastError `wrong-code` or another refusal by the member; UnreachableError if no member is reachable
  */
 export async function requestAdmission(
   code: string,
@@ -89,10 +89,7 @@ async function patiently<T>(ask: () => Promise<T>, onWait: (reason: string) => v
   }
 }
 
-/**
- * Makes the node of this folder a member, to be started: keys, place in the cluster, name. Its own empty state is
- * replaced by a member's at the start.
- */
+/** Stores the node's keys, membership and name. At its next start, its empty state is replaced by a snapshot from another member. */
 async function takePlace(
   folder: DataFolder,
   admission: Admission,
@@ -112,7 +109,7 @@ async function takePlace(
     key,
     issued,
   })
-  // The last step, and atomic: from here on the node is a member. If it stops before, it asks again with the same code.
+  // This last step is atomic: once it commits, the node is a member. After an earlier crash, the node retries with the same code.
   folder.nodeDb.transaction(() => {
     folder.saveIdentity({ ...folder.identity, nodeName, facility: admission.facility })
     folder.membership.write({

@@ -9,8 +9,8 @@ import { refuseEdge } from '../../trust/edge-mark.ts'
 import type { FacilityCode } from './join-code.ts'
 
 /**
- * Asks a node of the facility that made the code: the first of those that the code names which can be reached.
- * @throws HoldfastError `wrong-code` and what the node refuses; UnreachableError when none can be reached
+ * Sends a request to the facility that issued the code, using the first reachable node that the code lists.
+ * @throws HoldfastError `wrong-code` or another refusal by the node; UnreachableError if no node is reachable
  */
 export async function askFacility<T>(
   { members, caFingerprint }: FacilityCode,
@@ -52,7 +52,7 @@ export const askToJoin: typeof askFacility = (code, ask, options) =>
     options,
   )
 
-/** A node of another facility learns nothing of the code; the address may have been a member's before. */
+/** The error for a node of another facility, which may have taken over a member's address. The code is never sent to it. */
 function stranger(ca: string, origin: string): HoldfastError {
   return new HoldfastError(
     'wrong-code',

@@ -4,7 +4,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import * as z from 'zod'
 
 const secretBytes = 24
-/** Each kind begins with its own letters, so that nobody takes one for the other. */
+/** Each kind of code has its own prefix, so that the kinds cannot be confused. */
 const kinds = {
   join: { prefix: 'HF1-', text: 'a join code', where: 'the Nodes page' },
   edge: { prefix: 'HFE1-', text: 'an edge node code', where: 'the invitation' },
@@ -26,7 +26,7 @@ const codeSchema = z.object({
   s: z.string().min(16).max(100),
 })
 
-/** What a code says: where to ask, whom to trust, and the secret that is good for one node, or for a granted call. */
+/** The contents of a code: the nodes to contact, the CA to trust, and a secret that admits one node or authorizes a granted call. */
 export interface FacilityCode {
   members: { address: string; httpsPort: number }[]
   /** SHA-256 of the facility's CA certificate, hex. */
@@ -38,7 +38,7 @@ export function newSecret(): string {
   return randomBytes(secretBytes).toString('base64url')
 }
 
-/** What is kept of a secret: SHA-256, hex. */
+/** Only this hash of a secret is stored: SHA-256, hex. */
 export function secretHash(secret: string): string {
   return createHash('sha256').update(secret).digest('hex')
 }

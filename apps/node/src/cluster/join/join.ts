@@ -25,7 +25,7 @@ export interface JoinOptions {
 }
 
 /**
- * Makes a node that does not run, and is not set up or was a member before, a member of the cluster of the code; `serve` does the rest.
+ * Joins a stopped node to the cluster that issued the code. The node must be new or a former member. `serve` does the rest.
  * @throws HoldfastError `already-set-up`, `wrong-code`, …; UnreachableError; the data folder's errors
  */
 export async function joinCluster(options: JoinOptions): Promise<{ facility: string; nodeId: string }> {
@@ -67,14 +67,15 @@ export async function joinCluster(options: JoinOptions): Promise<{ facility: str
 }
 
 /**
- * Whether the folder is of a node that was a member of this facility before; it may not know yet that it is none, and one that
- * still is one is refused by the others. What only its state has is set aside for the senders when it takes theirs.
+ * Whether the folder belongs to a former member of this facility. The node may not know of its removal, so that is not checked here:
+ * the cluster rejects a node that is still a member. Messages that only this node has are returned to their senders as undelivered
+ * when it installs the cluster's state.
  */
 function returns(folder: DataFolder, code: string): boolean {
   return folder.membership.read() !== null && decodeJoinCode(code).caFingerprint === folder.caFingerprint.hex
 }
 
-/** A copy of a member joins beside it, as another node. */
+/** A clone of a member joins as a separate node, with a new id. */
 function leaveIfCopy(folder: DataFolder): void {
   const values = new NodeValues(folder.nodeDb, systemClock)
   const holds = new Holds(values, new Alerts(systemClock))

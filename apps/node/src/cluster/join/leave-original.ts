@@ -1,9 +1,9 @@
 import type { DataFolder } from '../../data/data-folder.ts'
 
 /**
- * A copy of a member becomes another node, which can join beside that one, and takes part in nothing until it has: its Raft log is
- * that of the member, which would vote twice.
- * @returns its new id, which counts from the next start on
+ * Gives a clone of a member a new node id, so that it can join alongside the original. The clone is fenced until it has joined,
+ * because it has the original's Raft log, and that member would otherwise vote twice.
+ * @returns the new id, which takes effect at the next start
  */
 export const leaveOriginal = ({ nodeDb, membership, renewId }: DataFolder): string =>
   nodeDb.transaction(() => {

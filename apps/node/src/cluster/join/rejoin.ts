@@ -1,4 +1,4 @@
-/** A member that lost its Raft log becomes another one: the old id goes, and the new one first learns. */
+/** A member that lost its Raft log rejoins under a new etcd id: the old id is removed, and the new one starts as a learner. */
 import { rmSync } from 'node:fs'
 import * as z from 'zod'
 import type { DataFolder } from '../../data/data-folder.ts'
@@ -6,9 +6,9 @@ import { peerSchema } from '../../data/membership.ts'
 import { raftUrl } from '../../platform/addresses.ts'
 import type { RaftPlaces } from '../raft-safety/raft-places.ts'
 
-/** What the leader gives it. */
+/** The leader's response to a rejoin request. */
 export const newPlaceSchema = z.object({
-  /** Of etcd. */
+  /** The new member id in etcd. */
   memberId: z.string().min(1).max(40),
   /** NAME=URL,NAME=URL. */
   initialCluster: z.string().max(4000),
@@ -16,7 +16,7 @@ export const newPlaceSchema = z.object({
 })
 export type NewPlace = z.output<typeof newPlaceSchema>
 
-/** Takes effect at the next start. Cut off in between, the node asks again and is given the same id. */
+/** Takes effect at the next start. After a crash partway through, the node asks again and receives the same id. */
 export function takeNewPlace(folder: DataFolder, places: RaftPlaces, place: NewPlace): void {
   const { memberId, initialCluster, peers } = place
   rmSync(folder.etcdFolder, { recursive: true, force: true })

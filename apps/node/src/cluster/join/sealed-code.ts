@@ -1,7 +1,7 @@
 /**
- * Hands a join code to a node that is not set up yet, over a connection that nothing vouches for. What both ends share
- * is the short code on the new node's own screen: stretched by scrypt (RFC 7914) it makes the key, and the new node's
- * authority is bound in, so that a man in the middle can neither read the code nor replace it.
+ * Sends a join code to a node that is not set up yet, over an unauthenticated connection. The only shared secret is the set-up code on
+ * the new node's screen, from which scrypt (RFC 7914) derives the key. The new node's CA fingerprint is the associated data, so that a
+ * man in the middle can neither read the join code nor replace it.
  */
 import {
   createCipheriv,
@@ -18,7 +18,7 @@ import { normaliseCode } from '../../trust/crockford.ts'
 import { setupCodeCharacters } from '../../trust/setup-code.ts'
 
 const derive = promisify<string, Buffer, number, ScryptOptions, Buffer>(scrypt)
-/** 64 MB and about a fifth of a second for each guess at 40 bits. */
+/** Each guess at the 40-bit code costs 64 MB and about 0.2 s. */
 const stretching = { N: 2 ** 16, r: 8, p: 1, maxmem: 128 * 1024 * 1024 } as const
 const algorithm = 'aes-256-gcm'
 const keyBytes = 32

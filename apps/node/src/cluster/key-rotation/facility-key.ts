@@ -16,9 +16,9 @@ const takeCall = memberCall(
 )
 
 /**
- * The key of the facility's authority is with the nodes that vote, and goes from one to the other over the peer link alone.
- * A node asks for it when it votes and lacks it: a new node, which until then has the one certificate that it was admitted with, and
- * every node when another authority has taken the place of the present one.
+ * Distributes the facility CA's key, which only voters hold and which is sent only over the peer link. A voter that lacks the key
+ * requests it. That applies to a newly promoted node, which until then has only the certificate from its admission, and to every node
+ * after the CA was replaced.
  */
 export class FacilityKey implements Part {
   readonly name = 'facility-key'
@@ -27,7 +27,7 @@ export class FacilityKey implements Part {
   readonly #cluster: ClusterNode
   readonly #taken: () => Promise<void>
 
-  /** @param taken this node can issue certificates now, its own first */
+  /** @param taken called once this node has the key and can issue certificates, starting with its own */
   constructor(core: Authority, cluster: ClusterNode, taken: () => Promise<void>) {
     this.#core = core
     this.#cluster = cluster
@@ -51,7 +51,7 @@ export class FacilityKey implements Part {
     if (authorityKey(folder.path, id) !== null) await this.#taken()
   }
 
-  /** The authority that this node should have with its key, and has not. */
+  /** The certificate of the current CA if this node lacks its key, and otherwise null. */
   #lacking(): string | null {
     const { folder, directory } = this.#core
     const { certificate, key } = folder.trust.authority
@@ -59,7 +59,7 @@ export class FacilityKey implements Part {
     return key === null || keyHash(present) !== keyHash(certificate) ? present : null
   }
 
-  /** The peer link knows the other node by its own key. */
+  /** The peer link has already authenticated `nodeId` by its key. */
   #give(id: string, nodeId: string): { key: string } {
     const key = authorityKey(this.#core.folder.path, id)
     if (!this.#votes(nodeId))

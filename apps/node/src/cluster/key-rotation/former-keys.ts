@@ -1,15 +1,15 @@
-/** Whether keys that removed nodes have still open something. */
+/** Determines whether any member still accepts the keys that removed nodes hold. */
 import type Database from 'better-sqlite3'
 import { systemActor } from '../../state/commands.ts'
 import type { Directory } from '../../state/directory.ts'
 import { stateIn } from '../../state/rotation.ts'
 
-/** Reason of a removal after which nobody is waited for. */
+/** The removal reason that makes the CA rotation urgent, so that it does not wait for absent members. */
 export const stolenReason = 'stolen'
 
 /**
- * Removals since the authority between the nodes was made, from the audit log, which every version writes alike: nodes that were
- * removed before an update count too. An authority can be begun more than once; the first time counts.
+ * Finds the removals since the cluster CA was created. It reads the audit log, which every version writes in the same way, so removals
+ * from before an update count too. If the rotation to one CA was begun several times, the first time counts.
  */
 export function removalsSince(db: Database.Database): { any: boolean; stolen: boolean } {
   const made = db
@@ -24,7 +24,7 @@ export function removalsSince(db: Database.Database): { any: boolean; stolen: bo
     )
     .pluck()
     .get() as number
-  // A new node that could not join was given no key, and is removed by this program itself.
+  // Removals by the system are ignored: they concern nodes that failed to join, and so never received a key.
   const events = db
     .prepare(
       "SELECT event FROM audit_event WHERE action IN ('cluster.node-removed', 'cluster.recovered') AND seq > ? AND actor <> ?",
@@ -37,7 +37,7 @@ export function removalsSince(db: Database.Database): { any: boolean; stolen: bo
   return { any: events.length > 0, stolen: reasons.includes(stolenReason) }
 }
 
-/** Names of the members whose etcd still accepts the authority that removed nodes know. */
+/** The names of the members whose etcd still trusts a CA that removed nodes have keys from. */
 export function acceptFormerKeys({
   db,
   directory,

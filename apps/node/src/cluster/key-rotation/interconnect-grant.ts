@@ -1,4 +1,4 @@
-/** What a member gives another node of the two authorities: that between the nodes, and the facility's. */
+/** The certificates and keys that a member gives another node, from the cluster CA and from the facility CA. */
 import { isIP } from 'node:net'
 import type { Admission } from '@holdfast/api/contract/cluster'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -14,7 +14,7 @@ const pem = z.string().max(maxPemCharacters)
 
 export const grantSchema = z.object({
   certificate: pem,
-  /** Only for a node that votes; it issues its own certificate. */
+  /** Sent only to a voter, which then issues its own certificate. */
   key: pem.nullable(),
   bridge: pem.nullable().default(null),
   former: pem.nullable().default(null),
@@ -31,7 +31,7 @@ export interface Grantee {
   votes: boolean
 }
 
-/** @throws HoldfastError `busy` while this node cannot issue itself */
+/** @throws HoldfastError `busy` while this node lacks the CA key */
 export async function grantTo(
   { authority }: Interconnect,
   to: Grantee,
@@ -51,8 +51,8 @@ export async function grantTo(
 }
 
 /**
- * The facility's authority for a node that does not vote yet, with a certificate for the name and address that it was invited
- * under. It issues itself one with all its names when it has the key (facility-key.ts).
+ * Returns the facility CA's certificate for a node that is not a voter yet, and a node certificate for the name and address under
+ * which it was invited. The node issues itself one for all its names once it has the CA key (facility-key.ts).
  */
 export async function facilityGrantTo(
   authority: FacilityAuthority,

@@ -4,7 +4,7 @@ import type { PeerMaterial } from '../../peer/peer-tls.ts'
 import type { Directory } from '../../state/directory.ts'
 import { accepted, authorityId, type Interconnect } from '../../trust/interconnect.ts'
 
-/** This node's keys for the other members, as they are at the moment: they are replaced while it runs. */
+/** This node's credentials for connections to other members. They are read on each use, because they are rotated at run time. */
 export class MemberKeys {
   readonly #folder: DataFolder
 
@@ -28,7 +28,7 @@ export class MemberKeys {
     return { ca: authority, certificate, key }
   }
 
-  /** The newest authority between the nodes, if this node has it. */
+  /** The latest rotation of the cluster CA, or null unless this node has adopted that CA. */
   rotation(directory: Directory | null): { id: string; no: number } | null {
     const rotation = directory === null ? null : directory.settings.get('interconnect')
     if (rotation === null || authorityId(this.#own.authority) !== rotation.id) return null

@@ -7,16 +7,16 @@ import type { ClusterNode } from '../cluster-node.ts'
 import { removalsSince } from './former-keys.ts'
 import { type LeaderStep, leaderStep } from './rotation-steps.ts'
 
-/** Absent nodes are waited for so long, ms: the log is kept for them as long. */
+/** How long a rotation waits for absent nodes. The log is retained for them for the same time. */
 const patienceMs = 24 * 3600_000
-/** A key that nobody who is there has had for so long is lost with the node that made it, ms. */
+/** If the leader cannot get the new CA's key for this long, the key counts as lost with the node that created it. */
 const lostKeyMs = 60_000
 
-/** What the leader does to replace the authority between the nodes (rotation-steps.ts). */
+/** The leader's side of the cluster CA rotation (rotation-steps.ts). */
 export class RotationLeader {
   readonly #core: Authority
   readonly #cluster: ClusterNode
-  /** Since when the key of this authority is missing. */
+  /** The CA whose key is missing, and since when. */
   #missing: { id: string; sinceMs: number } | null = null
 
   constructor(core: Authority, cluster: ClusterNode) {
@@ -24,14 +24,14 @@ export class RotationLeader {
     this.#cluster = cluster
   }
 
-  /** Does the next step, if there is one. @throws whatever keeps it from that; it is tried again */
+  /** Performs the next step, if any. @throws if the step fails; the job retries it */
   async look(): Promise<void> {
     const core = this.#core
     const cluster = this.#cluster
     const nodes = [...core.directory.nodes.values()]
-    // A member without a key would be cut off from the peer link as soon as it has missed the change.
+    // A member without a pinned key would lose access to the peer link if it missed the rotation.
     if (!cluster.log.writable || nodes.some(({ peerKey }) => peerKey === null)) return
-    // An update restarts nodes as well, and one of them at a time is enough.
+    // A rolling update also restarts nodes, so the two must not run at the same time.
     if (isUnderWay(core.directory.settings.get('rollout'))) return
     const rotation = core.directory.settings.get('interconnect')
     const removals = removalsSince(core.db)
@@ -57,7 +57,7 @@ export class RotationLeader {
     )
   }
 
-  /** Begins now, or no longer waits for anybody. */
+  /** Begins an urgent rotation, or stops the running one from waiting for absent nodes. */
   async hurry(): Promise<void> {
     const rotation = this.#core.directory.settings.get('interconnect')
     if (rotation?.state === 'running')
@@ -79,8 +79,8 @@ export class RotationLeader {
     if (folder.interconnect === null) return
     const { authority } = folder.interconnect
     const request = { facility: directory.settings.get('facility'), nowMs: clock.now() }
-    // The others do not accept what an authority vouches for that none of them has taken: that one is offered again. A new one's
-    // key is on this disk before anybody hears of it.
+    // If the last rotation is incomplete, its CA is offered again: members that have not adopted it would reject a CA that it
+    // cross-signed. A new CA's key is written to disk before the CA is announced.
     const next =
       authority.former === null ? await prepareNextAuthority(folder.path, authority, request) : authority
     await proposer.propose('interconnect.begin', systemActor, { id: authorityId(next), urgent })

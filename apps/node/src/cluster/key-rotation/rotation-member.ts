@@ -19,19 +19,19 @@ import type { ClusterNode } from '../cluster-node.ts'
 import { grantSchema, grantTo } from './interconnect-grant.ts'
 import { memberStep } from './rotation-steps.ts'
 
-/** Without a leader for so long, a node looks whether the others have replaced the authority meanwhile. */
+/** After this long without a leader, a node checks whether the other members have rotated the CA in its absence. */
 const leaderlessMs = 5000
 
 const takeSchema = z.object({ publicKey: z.string().max(200) })
 const takeCall = memberCall('interconnect.take', takeSchema, grantSchema)
 const statusSchema = z.object({ rotation: z.object({ id: z.string(), no: z.int() }).nullable() })
 
-/** This node's part in replacing the authority between the nodes (rotation-steps.ts). */
+/** A member's side of the cluster CA rotation (rotation-steps.ts). */
 export class RotationMember {
   readonly #core: Authority
   readonly #cluster: ClusterNode
   #leaderSeenMs: number
-  /** Peers whose authority was tried while there was no leader: the next one is asked first. */
+  /** Counts the peers tried while there was no leader, so that each attempt starts with the next peer. */
   #tried = 0
 
   constructor(core: Authority, cluster: ClusterNode) {
@@ -47,12 +47,12 @@ export class RotationMember {
     return interconnect
   }
 
-  /** Does the next step, if there is one. @throws whatever keeps it from that; it is tried again */
+  /** Performs the next step, if any. @throws if the step fails; the job retries it */
   async look(): Promise<void> {
     const { clock, directory, proposer } = this.#core
     const { log, nodeId } = this.#cluster
     const now = clock.monotonic()
-    // An etcd that has reached nobody since its start does not even answer.
+    // The status is null if etcd has reached no peer since its start, because it does not respond until then.
     if (log.status?.leader) this.#leaderSeenMs = now
     else if (now - this.#leaderSeenMs > leaderlessMs) {
       this.#leaderSeenMs = now
@@ -75,7 +75,7 @@ export class RotationMember {
       await proposer.propose('interconnect.step', systemActor, { id: rotation.id, node: nodeId, event: step })
   }
 
-  /** The authority of this name, or any, from another member. */
+  /** Fetches the CA with this id from another member, or any CA if the id is null. */
   async #take(id: string | null): Promise<void> {
     const { folder } = this.#core
     const next = readNextAuthority(folder.path)
@@ -105,7 +105,7 @@ export class RotationMember {
     await this.#cluster.log.restartEtcd()
   }
 
-  /** The others may accept no certificate of this node's authority any more; the peer link knows its key. */
+  /** Fetches a CA that this node missed. The others' etcd may reject its old certificate, but the peer link authenticates it by key. */
   async #catchUp(): Promise<void> {
     const known = this.#core.directory.settings.get('interconnect')?.no ?? 0
     const peers = this.#cluster.peers()
@@ -118,7 +118,7 @@ export class RotationMember {
         (status) => statusSchema.safeParse(status).data?.rotation ?? null,
         () => null,
       )
-      // It may have heard of this one, and been away before it took it.
+      // An equal number counts too: this node may have applied the start of the rotation, and stopped before it adopted the CA.
       if (answer === null || answer.no < known || answer.id === authorityId(this.#own.authority)) continue
       await this.#take(answer.id)
       if (authorityId(this.#own.authority) !== answer.id) continue
@@ -127,13 +127,13 @@ export class RotationMember {
     }
   }
 
-  /** Another member, known by its key, asks for the authority. */
+  /** Answers an authenticated member's request for the CA. */
   async #give({ publicKey }: z.output<typeof takeSchema>, nodeId: string) {
     const node = this.#core.directory.nodes.get(nodeId)
     if (node?.address == null || publicKeyHash(readPublicKey(publicKey)) !== node.peerKey)
       throw new HoldfastError('forbidden', 'Only a member with a registered key can get the cluster CA.')
     const next = readNextAuthority(this.#core.folder.path)
-    // The node that made it gives it away before it has taken it itself.
+    // The node that created the next CA hands it out even before adopting it.
     const isWanted =
       next !== null && authorityId(next) === this.#core.directory.settings.get('interconnect')?.id
     const votes = this.#votes(nodeId)

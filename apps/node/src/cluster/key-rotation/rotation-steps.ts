@@ -1,35 +1,36 @@
 /**
- * What each node does next while the authority between the nodes is replaced. Both functions look at what is so now and remember
- * nothing: after a crash at any point, or a change of leader, they continue.
+ * Decides each node's next step in a rotation of the cluster CA. Both functions depend only on the current facts, so a rotation
+ * resumes after a crash at any point, or a change of leader.
  *
- * 1 A node was removed: the leader makes an authority for which the old one vouches, and tells its id by the log (`begin`).
- * 2 Every voter takes its key from another one over the peer link, and from then on shows a certificate of it. An etcd that
- *   accepts the old authority accepts that too, so that nothing has to start again for it (`adopt`).
- * 3 When all do, one after the other starts its etcd again, which then accepts the new authority alone; the leader last, after
- *   it has handed over, and only while a majority remains (`ask`, `switch`).
- * 4 A node that is away is waited for, within bounds (`miss`). When it is back its etcd finds no leader; it asks the others over
- *   the peer link, which knows it by its key, and takes the new authority at once.
+ * 1. After a node is removed, the leader creates a CA, cross-signs it with the old one, and announces its id in the log (`begin`).
+ * 2. Each voter fetches the new CA's key from another voter over the peer link, and from then on presents a certificate from that CA.
+ *    An etcd that trusts the old CA accepts it through the cross-certificate, so this needs no restart (`adopt`).
+ * 3. Once all have adopted it, the members restart their etcd one at a time, after which it trusts only the new CA. A member restarts
+ *    only if a quorum remains. The leader goes last, after transferring leadership (`ask`, `switch`).
+ * 4. The leader waits a limited time for an absent node (`miss`). When that node returns, its etcd finds no leader. It then asks the
+ *    others over the peer link, which authenticates it by its key, and adopts the new CA immediately.
  */
 import { quorumOf } from '@holdfast/api/contract/quorum'
 import type { Rotation, RotationState } from '../../state/rotation.ts'
 
 export interface MemberFacts {
-  /** As replicated; null: the authority was never replaced. */
+  /** The replicated rotation record. Null if the CA was never rotated. */
   rotation: Pick<Rotation, 'id'> | null
-  /** This node's state in it. */
+  /** This node's state in the rotation. */
   state: RotationState
-  /** The authority of this node's own certificate. */
+  /** The id of the CA that issued this node's certificate. */
   shows: string
-  /** Whether it has the authority's key, as voters do. */
+  /** Whether this node has the CA's key, as a voter should. */
   hasKey: boolean
   votes: boolean
-  /** The authorities that its running etcd accepts. */
+  /** The ids of the CAs that this node's running etcd trusts. */
   accepts: readonly string[]
 }
 
 /**
- * `take`: the authority, from another member · `adopt`, `switch`: tell the others by the log · `restart`: etcd, which then accepts
- * nothing but the new authority.
+ * - `take`: fetch the CA from another member.
+ * - `adopt`, `switch`: report that step in the log.
+ * - `restart`: restart etcd, which then trusts only the new CA.
  */
 export type MemberStep = 'none' | 'take' | 'adopt' | 'restart' | 'switch'
 
@@ -38,7 +39,7 @@ export function memberStep({ rotation, state, shows, hasKey, votes, accepts }: M
   if (rotation === null) return 'none'
   if (shows !== rotation.id) return 'take'
   if (accepts.every((id) => id === rotation.id)) return state === 'switched' ? 'none' : 'switch'
-  // Who was asked before may do it again, should its folder have been set back.
+  // A node that has already switched may restart again, in case its data folder was rolled back.
   if (state === 'asked' || state === 'switched') return 'restart'
   return state === 'adopted' ? 'none' : 'adopt'
 }
@@ -52,17 +53,17 @@ export interface RotationMember {
 
 export interface LeaderFacts {
   rotation: Pick<Rotation, 'state' | 'urgent'> | null
-  /** A node was removed since the authority was made. */
+  /** A node was removed since the CA was created. */
   isDue: boolean
-  /** Nobody who is there has the key of the new authority, and none has come for a while. */
+  /** The new CA's key has been unobtainable from the available members for a while. */
   isKeyLost: boolean
-  /** Absent nodes have been waited for long enough. */
+  /** The wait for absent nodes has timed out. */
   isPatienceOver: boolean
   /** etcd still counts a removed node's vote, which a restart would cut off. It refuses a removal for 5 s after a member has connected. */
   hasFormerVoter?: boolean
-  /** Of the leader. */
+  /** The leader's node id. */
   nodeId: string
-  /** All, the leader included. */
+  /** All members, including the leader. */
   members: readonly RotationMember[]
 }
 
@@ -70,7 +71,7 @@ export type LeaderStep =
   | { do: 'none' }
   | { do: 'begin' | 'end' | 'hand-over' }
   | { do: 'ask' | 'miss'; node: string }
-  /** `quorum`: no voter can be missed now · `absent`: a node is away. */
+  /** `quorum`: restarting a voter now would lose the quorum. `absent`: a node is unavailable. */
   | { do: 'wait'; for: 'quorum' | 'absent' | 'others' }
 
 export function leaderStep(facts: LeaderFacts): LeaderStep {
@@ -78,7 +79,7 @@ export function leaderStep(facts: LeaderFacts): LeaderStep {
   if (rotation === null) return { do: isDue ? 'begin' : 'none' }
   if (isKeyLost && members.every(({ state }) => state === 'waiting')) return { do: 'begin' }
   const open = members.filter(({ state }) => state !== 'switched' && state !== 'away')
-  // Afterwards it goes on for those who come back, or are new.
+  // A finished rotation still continues for nodes that return or join later.
   if (rotation.state === 'done' && !open.some(({ alive }) => alive)) return { do: isDue ? 'begin' : 'none' }
   if (open.length === 0) return { do: 'end' }
   const absent = open.find(({ alive }) => !alive)

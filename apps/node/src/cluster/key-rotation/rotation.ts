@@ -13,7 +13,7 @@ import { RotationMember } from './rotation-member.ts'
 const lookMs = 1000
 export const hurryCall = leaderCall('interconnect.hurry', z.null(), noResult)
 
-/** Replaces the authority between the nodes after a removal: looks once a second what is to be done next. */
+/** Rotates the cluster CA after a removal. It checks for the next step once per second. */
 export class InterconnectRotation implements Part {
   readonly name = 'interconnect'
   readonly jobs: Job[]

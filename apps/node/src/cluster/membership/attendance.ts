@@ -1,9 +1,9 @@
 import type { EtcdMember } from '../../log/etcd/etcd-client.ts'
 
-/** After so long without a sign of life a member counts as gone, ms. */
+/** A member counts as unavailable after this long without a response. */
 const goneMs = 5000
 
-/** By which of the two ways a member is there. */
+/** Whether a member is reachable over each of the 2 connections. */
 export interface Contact {
   /** Its etcd takes part in Raft. */
   raft: boolean
@@ -17,17 +17,17 @@ export interface AttendanceOptions {
   members: () => readonly EtcdMember[]
   /** Whether this node's own etcd answers. */
   runs: () => boolean
-  /** Whether a member has told of itself through the log lately; of this one too. */
+  /** Whether a member, which may be this node, has recently written a status report to the log. */
   tells: (nodeId: string) => boolean
-  /** Milliseconds since a member's etcd answered on its port for Raft. */
+  /** The time since a member's etcd last responded on its Raft port. */
   silentMs: (nodeId: string) => number
   isLinked: (nodeId: string) => boolean
 }
 
 /**
- * Who is there: the one judgement for `/readyz`, the state of the cluster, removals and updates. Only what was heard in the last
- * seconds counts. While this node can write into the log, a member is there when it does so too; otherwise perhaps nobody can,
- * and a member is there when its etcd answers.
+ * The single liveness check for `/readyz`, the cluster status, removals and updates. It uses only the last few seconds. While this
+ * node can write to the log, a member is available if it writes its reports too. Otherwise the log may be unwritable for everyone, and
+ * a member is available if its etcd responds.
  */
 export class Attendance {
   readonly #o: AttendanceOptions
@@ -49,7 +49,7 @@ export class Attendance {
     return { raft: this.isThere(nodeId), link }
   }
 
-  /** Members that vote, and how many of them are there, this one included; null: not known yet. */
+  /** The number of voters, and how many of them are available, including this node. Null if not known yet. */
   get voters(): { voters: number; healthy: number } | null {
     const count = this.votersAmong(this.#o.members())
     return count.voters === 0 ? null : count

@@ -5,7 +5,7 @@ import type { Directory } from '../../state/directory.ts'
 import { isSiteHost, ownSiteName } from '../../state/site-names.ts'
 import type { FacilityCode } from '../join/join-code.ts'
 
-/** Where clients and browsers reach the members of the cluster; empty on a single node that was never asked. */
+/** The URLs at which clients reach the cluster's members. Empty on a single node that has no recorded address. */
 export function clientAddresses(
   directory: Pick<Directory, 'nodes'>,
   except?: string,
@@ -32,7 +32,7 @@ export function forHost(
   })
 }
 
-/** The members as a code names them, so that it works while any of them is available; this node first. */
+/** The members' addresses for a code, with this node first. The code then works while any of them is available. */
 export function codeMembers({ nodes }: Pick<Directory, 'nodes'>, nodeId: string): FacilityCode['members'] {
   return [...nodes.values()]
     .toSorted((a, b) => Number(b.id === nodeId) - Number(a.id === nodeId))
@@ -41,7 +41,7 @@ export function codeMembers({ nodes }: Pick<Directory, 'nodes'>, nodeId: string)
     )
 }
 
-/** The same of a facility that may be this node alone, on any of its addresses. */
+/** Like `codeMembers`, but falls back to this node's own addresses if the facility is a single node. */
 export function reachedAt(
   directory: Pick<Directory, 'nodes'>,
   { nodeId, httpsPort, address }: { nodeId: string; httpsPort: number; address: string | null },

@@ -1,7 +1,7 @@
 import type { Pace } from '@holdfast/api/contract/overview'
 import type { ClusterNode } from '../cluster-node.ts'
 
-/** How fast the etcd of each member answers this node, and writes to its disk. */
+/** The latency of each member's etcd: its response time as seen from this node, and its disk flush time. */
 export function confirmationsOf({ log, probe, nodeId, nodes }: ClusterNode): Pace['members'] {
   return nodes.map(({ id, name }) =>
     id === nodeId

@@ -30,7 +30,7 @@ export async function inviteKeyHolder(
   if (former !== undefined && cluster.attendance.isThere(former.id))
     throw new HoldfastError('busy', `${former.name} is still active at ${address}.`, { retryAfterMs: 1000 })
   const secret = newSecret()
-  // First, so that a cluster that cannot invite the node keeps the member, and with it the alert.
+  // The invitation comes first. If it fails, the old member is not removed, and the alert about it stays raised.
   await core.proposer.propose('invitation.forKey', actor, {
     id: newId('iv'),
     hash: secretHash(secret),

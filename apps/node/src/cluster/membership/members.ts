@@ -56,7 +56,7 @@ export class Members {
     return { id, secret, expiresAt: Number(expiresAt) }
   }
 
-  /** Takes a new node in as a learner; it votes as soon as it has caught up. */
+  /** Adds a new node as a learner. It becomes a voter once it has caught up. */
   async admit(value: ClusterAdmit, remote: string): Promise<Admission> {
     assertJoinable(value, this.cluster)
     assertOneState(this.cluster)
@@ -100,8 +100,8 @@ export class Members {
   }
 
   /**
-   * Makes another voter the leader, because this node is to be removed: a removed node can neither lead nor answer.
-   * @throws HoldfastError `conflict` when the others could not decide without it
+   * Transfers leadership to another voter before this node is removed, because a removed node can neither lead nor respond.
+   * @throws HoldfastError `conflict` if the others would have no quorum without it
    */
   async handOver(): Promise<void> {
     const { log, nodeId, etcdMembers, attendance } = this.cluster
@@ -112,10 +112,10 @@ export class Members {
     if (next !== undefined) await log.client.moveLeader(next.id)
   }
 
-  /** Takes a member out, another one than this node. */
+  /** Removes a member other than this node. */
   async remove(nodeId: string, actor: Actor, reason: string): Promise<void> {
     await this.cluster.generations.whileRemoving(nodeId, async () => {
-      // The log notices within half a second that changes are not held back any more.
+      // The log takes up to 0.5 s to become writable after `whileRemoving` has released the hold.
       for (let tries = 1; !this.cluster.log.writable && tries < writableTries; tries += 1)
         await sleep(writableAgainMs)
       await this.takeOut(nodeId, actor, reason)
@@ -125,7 +125,7 @@ export class Members {
   private async takeOut(nodeId: string, actor: Actor, reason: string): Promise<void> {
     const { core, cluster } = this
     const node = this.nodeOf(nodeId)
-    // While the keys between the nodes are replaced, their etcds restart one after the other.
+    // A CA rotation restarts each etcd in turn, so a missing quorum may be temporary.
     const isReplacing = () => core.directory.settings.get('interconnect')?.state === 'running'
     for (let tries = 1; isReplacing() && !this.hasQuorumWithout(node) && tries < memberTries; tries += 1)
       await sleep(memberAgainMs)
@@ -153,7 +153,7 @@ export class Members {
         'conflict',
         `The address of ${node.name} is unknown; remove the node and join it again.`,
       )
-    // One that takes part has lost nothing: who asks in its name is a copy of it, and must not take its place.
+    // An active member has not lost its log. The request then comes from a clone, which must not replace it.
     if (cluster.log.reports.alive(nodeId))
       throw new HoldfastError(
         'busy',
@@ -166,7 +166,7 @@ export class Members {
       this.assertQuorumWithout(node)
       const url = raftUrl(address, raftPort)
       const before = (await client.members()).filter(({ peerUrls }) => peerUrls.includes(url))
-      // One without a name has never started: it was added for the same reason, and the answer was lost.
+      // A member without a name has never started. It is kept, because it was added by an earlier request whose response was lost.
       for (const { id, name } of before) if (name !== '') await this.removeVoter(id)
       await reports.remove(nodeId)
       chains.forget(nodeId)
@@ -177,7 +177,10 @@ export class Members {
     }
   }
 
-  /** Notes where a member is now reached, if it is: with a wrong address it would be cut off, and two of them would stop the cluster. */
+  /**
+   * Changes a member's address, after checking that it responds there. A wrong address would disconnect the member, and 2 wrong
+   * addresses would stop the cluster.
+   */
   async setAddress(nodeId: string, address: string, actor: Actor): Promise<void> {
     const { core, cluster } = this
     const node = this.nodeOf(nodeId)
@@ -201,7 +204,7 @@ export class Members {
     return (await tryPort({ host, port: peerPort, authorities, own, name: id })).problem
   }
 
-  /** etcd accepts one new member at a time; the next one tries again. */
+  /** etcd accepts only one learner at a time, so any other new node must retry. */
   private async assertNobodyElseLearns(asking: ClusterAdmit): Promise<void> {
     const members = await this.cluster.log.client.members()
     const learner = members.find((member) => member.learner)
@@ -211,11 +214,11 @@ export class Members {
     throw joins(node.name, `; if it never does, remove it: holdfast cluster remove ${node.name}`)
   }
 
-  /** etcd adds no member while a voter is away. The new node waits, as for one that restarts, and its invitation stays good. */
+  /** etcd adds no member while a voter is down. The new node retries, since the voter may be restarting, and its invitation stays valid. */
   private assertVotersThere({ nodeId, nodeName }: ClusterAdmit): void {
     const { etcdMembers, attendance } = this.cluster
     const nodes = [...this.core.directory.nodes.values()]
-    // One that asks again is a learner already; for one that is in its own way, waiting does not help.
+    // A node that retries is already a learner. If the id or name conflicts with an existing member instead, waiting would not help.
     if (nodes.some(({ id, name }) => id === nodeId || name === nodeName)) return
     const votes = (id: string) => etcdMembers.some(({ name, learner }) => name === id && !learner)
     const away = nodes.find(({ id }) => votes(id) && !attendance.isThere(id))
@@ -233,7 +236,7 @@ export class Members {
     return node
   }
 
-  /** Without the node the rest must still be able to decide. */
+  /** The remaining voters must still have a quorum without the node. */
   private assertQuorumWithout(node: NodeRecord): void {
     if (this.hasQuorumWithout(node)) return
     const { there, voters } = this.without(node)
@@ -259,13 +262,13 @@ export class Members {
       try {
         await this.cluster.log.client.removeMember(memberId)
       } catch (error) {
-        // The duties of the leader may have done it by now.
+        // The leader's periodic task (leader-tasks.ts) may have removed it already.
         if (!(error instanceof EtcdError && error.notFound)) throw error
       }
     })
   }
 
-  /** Adds a node to etcd, and notes its id there. `members`: those of etcd with it. */
+  /** Adds a node to etcd as a learner, and records its member id. The returned `members` include it. */
   private async addLearner(
     nodeId: string,
     url: string,
@@ -286,9 +289,9 @@ export class Members {
   }
 
   /**
-   * etcd changes no members while another one has been connected for less than five seconds. It also counts a member as away
-   * from the moment when one of its connections to it fails, while others carry everything, until it connects again. When all
-   * voters take part nevertheless, it has to restart to see that; then it is asked as often again.
+   * Retries a membership change, which etcd refuses while any member has been connected for less than 5 seconds. etcd also treats a
+   * member as inactive from the failure of one of its connections until that one reconnects, even if the other connections carry all
+   * traffic. If all voters are in fact participating, etcd is restarted to clear that state, and the retries begin again.
    */
   private async changeMembers<T>(change: () => Promise<T>): Promise<T> {
     for (let tries = 1; ; tries += 1) {
@@ -305,7 +308,7 @@ export class Members {
     }
   }
 
-  /** Whether etcd has refused because it takes voters for away, although all take part. */
+  /** Whether etcd refused because it considers voters inactive, although all of them are participating. */
   private async isMistaken(error: unknown): Promise<boolean> {
     const { log, nodeId } = this.cluster
     if (!(error instanceof EtcdError && error.unhealthy)) return false
@@ -313,7 +316,7 @@ export class Members {
     return members.every(({ learner, name }) => learner || name === nodeId || log.reports.alive(name))
   }
 
-  /** Only certificates for the node's own keys. The keys of the authorities are given to nodes that vote, over the peer link. */
+  /** The response contains only certificates for the node's own keys. It receives the CA keys over the peer link once it is a voter. */
   private async admission(
     { nodeId, nodeName, address, publicKey, webKey }: ClusterAdmit,
     members: readonly EtcdMember[],
@@ -333,8 +336,8 @@ export class Members {
   }
 
   /**
-   * Where the members are, as a new one has to know it. Its etcd starts only with exactly the members that the others have, and
-   * those are not always the nodes of the state: one that joins again is in etcd neither under its old id nor under a new one yet.
+   * The member list for a new node. Its etcd starts only if the list matches the cluster's exactly, so the list comes from etcd and
+   * not from the replicated state. They can differ: a rejoining node is briefly in etcd under neither its old nor its new id.
    */
   private places(members: readonly EtcdMember[]): Pick<Admission, 'initialCluster' | 'peers'> {
     const nodes = [...this.core.directory.nodes.values()].flatMap((node) =>
@@ -368,7 +371,7 @@ function hashOf(publicKey: string): string {
   }
 }
 
-/** Two members cannot be reached at one place. */
+/** No 2 members may share an address and Raft port. */
 export function assertOwnPlace(
   nodes: Iterable<Pick<NodeRecord, 'id' | 'name' | 'address' | 'raftPort'>>,
   { id, raftPort }: Pick<NodeRecord, 'id' | 'raftPort'>,
@@ -382,7 +385,7 @@ export function assertOwnPlace(
       )
 }
 
-/** A new node takes the state of one of the others; while they differ nobody knows whether of the right one. */
+/** A new node copies the state of one member, so it must not join while the states have diverged: it could copy the wrong one. */
 function assertOneState({ log }: ClusterNode): void {
   if (log.chains.disagreements().size === 0) return
   throw new HoldfastError(
@@ -399,7 +402,7 @@ const joins = (who: string, hint = '') =>
 
 const indexOf = (log: EtcdLog, { name }: EtcdMember): number => log.reports.of(name)?.index ?? 0
 
-/** Only nodes of the same major version, and no older one than the oldest member, understand the state. */
+/** A new node can read the state only if it has the cluster's major version, and is not older than the oldest member. */
 function assertJoinable({ nodeName: name, version }: ClusterAdmit, cluster: ClusterNode): void {
   const tooOld = whyTooOld({ name, version }, ownVersion)
   if (tooOld !== null) throw new HoldfastError('conflict', tooOld)

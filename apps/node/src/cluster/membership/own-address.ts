@@ -2,15 +2,15 @@ import { networkInterfaces } from 'node:os'
 import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { NodeValues } from '../../data/node-values.ts'
 
-/** Row of node_setting: the cluster's address of this machine, once one of its interfaces has had it. */
+/** The node_setting key under which this machine's cluster address is recorded, once it has been seen on a local interface. */
 const key = 'ownAddress'
 
 const interfaceAddresses = (): string[] =>
   Object.values(networkInterfaces()).flatMap((list) => (list ?? []).map(({ address }) => address))
 
 /**
- * Notices that this machine has lost the address by which the others know it. Behind a translation of addresses it never had it,
- * and nothing is said.
+ * Detects that this machine has lost the address at which the other members reach it. Behind NAT the address was never on a local
+ * interface, so nothing is reported.
  */
 export class OwnAddress {
   readonly #values: Pick<NodeValues, 'read' | 'note'>
@@ -27,13 +27,13 @@ export class OwnAddress {
     this.#present = present
   }
 
-  /** The cluster takes changes: what holds now is right. */
+  /** Records the address if it is on a local interface. Called when the cluster is writable, which shows that the address works. */
   confirm(): void {
     if (this.#values.read(key)?.value !== this.#address && this.#present().includes(this.#address))
       this.#values.note(key, this.#address)
   }
 
-  /** A sentence; null: it has the address, or never had it. */
+  /** A message that reports the loss. Null if the machine has the address, or never had it. */
   get lost(): NodeText | null {
     if (this.#values.read(key)?.value !== this.#address || this.#present().includes(this.#address))
       return null

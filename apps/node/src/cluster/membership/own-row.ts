@@ -16,7 +16,7 @@ export interface OwnRowOptions {
   httpsPort: number
 }
 
-/** Keeps the row of this node up to date, which the others go by: address, version, certificate, etcd id, key. */
+/** Keeps this node's row up to date, on which the other members rely: its address, version, certificate, etcd id and key. */
 export class OwnRow {
   readonly #o: OwnRowOptions
 
@@ -24,7 +24,7 @@ export class OwnRow {
     this.#o = options
   }
 
-  /** Writes what has changed; nothing when all is as it should be. @throws HoldfastError */
+  /** Proposes the fields that have changed, if any. @throws HoldfastError */
   async update(): Promise<void> {
     const { core, log, config, membership, version, httpsPort } = this.#o
     const { nodeId } = core.folder.identity
@@ -33,7 +33,7 @@ export class OwnRow {
     if (row === undefined || memberId === undefined) return
     const { certificate } = core.folder.trust.node
     const wanted = {
-      // A new one is in the row and in the folder before this node restarts with it.
+      // The address is read from the folder, because a change is stored there and in the row before the node restarts to use it.
       address: (core.folder.membership.read() ?? membership).address,
       httpsPort,
       peerPort: config.peerPort,
@@ -52,13 +52,13 @@ export class OwnRow {
     await this.#pinKey(row)
   }
 
-  /** The first member pins its key itself, and so does one whose row has none. */
+  /** The first member pins its own key, and so does a member whose row has none. */
   async #pinKey({ id, name, peerKey }: NodeRecord): Promise<void> {
     const { core } = this.#o
     const { interconnect } = core.folder
     if (interconnect === null) return
     const key = keyHash(interconnect.node.certificate)
-    // One that was in another cluster before has another key now.
+    // A lone node may replace its pinned key, which differs if the node belonged to another cluster before.
     const isAlone = core.directory.nodes.size === 1
     if (peerKey === key) core.alerts.clear('peer-key')
     else if (peerKey === null || isAlone) await core.proposer.propose('node.pinKey', systemActor, { id, key })

@@ -3,22 +3,22 @@ import type { KnownPeer, MembershipFile } from '../../data/membership.ts'
 import type { KnownMember } from '../../peer/peer-server.ts'
 import type { Directory } from '../../state/directory.ts'
 
-/** Why a node that is a member no more serves nobody. */
+/** The reason that a removed node gives for not serving clients. */
 export const removedText = msg`This node was removed from the cluster; to use it again, stop it and run holdfast cluster join.`
 
 export interface RosterOptions {
   nodeId: string
   /** Null until this node has opened its state. */
   directory: () => Directory | null
-  /** Whether the state of this node is the cluster's. */
+  /** Whether this node has installed the cluster's state. */
   hasState: () => boolean
   membership: MembershipFile
 }
 
-/** Who belongs to the cluster, for everybody who asks in this process. */
+/** The list of cluster members that all parts of this process use. */
 export class Roster {
   readonly #o: RosterOptions
-  /** The others as this node knew them when it last had the state; a new one has them from its admission. */
+  /** The stored peer list, from the last time that this node had the state. A new node gets it with its admission. */
   #remembered: readonly KnownPeer[]
 
   constructor(options: RosterOptions) {
@@ -26,7 +26,7 @@ export class Roster {
     this.#remembered = options.membership.read()?.peers ?? []
   }
 
-  /** The other members of today, as far as their addresses are known. */
+  /** The other current members whose addresses are known. */
   peers(): readonly KnownPeer[] {
     const { directory, nodeId } = this.#o
     const known = [...(directory()?.nodes.values() ?? [])].flatMap(
@@ -38,7 +38,7 @@ export class Roster {
     return known.length > 0 ? known : this.#remembered
   }
 
-  /** A member by its id, with the key by which it is known; null: it is none. */
+  /** Looks up a member and its pinned key. Returns null if the node is not a member. */
   member(nodeId: string): KnownMember | null {
     const node = this.#o.directory()?.nodes.get(nodeId)
     if (node !== undefined) return { nodeId, name: node.name, peerKey: node.peerKey }
@@ -47,7 +47,7 @@ export class Roster {
     return known ?? null
   }
 
-  /** Keeps the others for a start without the state. */
+  /** Stores the peer list for a start without the state. */
   remember(): void {
     this.#o.membership.update({ peers: [...this.peers()] })
   }

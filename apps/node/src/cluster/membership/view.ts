@@ -48,7 +48,7 @@ export function whyNotInvited(
   return null
 }
 
-/** A node that is alone. */
+/** The view of a single node without a cluster. */
 export function singleView(
   core: Authority,
   startedAt: number,
@@ -133,7 +133,7 @@ function memberView(
   const link = links.state().find((state) => state.nodeId === node.id)
   const contact = cluster.attendance.contact(node.id)
   const member = knownMembers(cluster).find(({ id }) => id === node.memberId)
-  // What it told before this node started.
+  // The stored position covers what the member reported before this node started.
   const place = cluster.places.of(node.id)
   const heardAt = Math.max(report?.heardAt ?? 0, link?.lastSeenAt ?? 0, place?.at ?? 0) || null
   return {
@@ -192,8 +192,8 @@ const silentEtcd = {
 }
 
 /**
- * @param fresh it does not vote yet, or has never said anything
- * @param said what it last said of itself
+ * @param fresh the member is not a voter yet, or has never reported
+ * @param said the state that the member last reported
  */
 function stateOf({ raft, link }: Contact, fresh: boolean, said: MemberState | undefined): MemberState {
   if (!raft && !link) return fresh ? 'joining' : 'unreachable'

@@ -1,6 +1,6 @@
 /**
- * A node whose state differs serves nobody and takes that of another one within seconds. What it found stays in node.db
- * meanwhile, and goes into the audit log as soon as the node may write again: somebody has to ask why.
+ * A diverged node stops serving, and replaces its state with another member's within seconds. The finding is kept in node.db
+ * meanwhile, and written to the audit log once the node can write again, so that an operator investigates the cause.
  */
 import * as z from 'zod'
 import type { Authority } from '../../data/authority.ts'
@@ -14,7 +14,7 @@ export function rememberDivergence({ values }: Authority, index: number): void {
   values.note(key, { index })
 }
 
-/** Writes the remembered difference into the log, once it accepts changes. */
+/** Writes the stored divergence to the audit log. Call it once the log is writable. */
 export async function noteDivergence({ folder, values, proposer }: Authority): Promise<void> {
   const row = values.read(key)
   if (row === null) return

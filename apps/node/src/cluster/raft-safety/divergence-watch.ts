@@ -7,7 +7,7 @@ import type { Logger } from '../../platform/logger.ts'
 import { differing, majorityOf, oddOneOut, stances } from './divergence.ts'
 import { rememberDivergence } from './divergence-note.ts'
 
-/** Ticks that nodes which have not told their state yet are waited for before a difference is called undecided. */
+/** How many ticks to wait for nodes that have not reported their state, before a divergence is reported as undecided. */
 const stanceTicks = 5
 
 /** Compares the states of the members, once a second. */
@@ -19,7 +19,7 @@ export class DivergenceWatch {
   #differs: string | null = null
   #undecidedTicks = 0
 
-  /** @param onOdd this node is the one that differs, at this entry of the state */
+  /** @param onOdd called when this node is the one that has diverged, with the index of the entry */
   constructor(log: EtcdLog, logger: Logger, onOdd: (index: number) => void) {
     this.#log = log
     this.#logger = logger
@@ -28,7 +28,7 @@ export class DivergenceWatch {
 
   look(core: Authority, peers: readonly KnownPeer[], members: readonly EtcdMember[]): void {
     const voters = members.filter((member) => !member.learner).length
-    // A node that has just started does not know yet how many there are, and one other would be a majority of none.
+    // A node that has just started does not know the number of voters yet. With 0, any single peer would count as a majority.
     if (voters === 0) return
     const { chains, reports } = this.#log
     const mark = oddOneOut(chains.disagreements(), voters)

@@ -4,8 +4,8 @@ import type { ChainHistory, Mark } from '../../log/etcd/chain-history.ts'
 export const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1
 
 /**
- * What an operator is told while the states of `others` differ from this node's.
- * @param alike nodes whose state is this one's, itself included
+ * The alert text for when the states of `others` differ from this node's.
+ * @param alike the number of nodes that have this node's state, including itself
  */
 export function differing(others: readonly string[], alike: number, voters: number): NodeText {
   const names = others.join(', ')
@@ -15,8 +15,8 @@ export function differing(others: readonly string[], alike: number, voters: numb
 }
 
 /**
- * Which nodes have reported their chain at the index of the first difference.
- * @param others members beside this one, and whether there is a sign of life of them
+ * Counts the nodes that have reported their chain at the index of the first difference.
+ * @param others the other members, and whether each is alive
  * @returns alike: how many have the same chain there, this node included; open: how many live nodes have not reported yet
  */
 export function stances(
@@ -31,9 +31,9 @@ export function stances(
 }
 
 /**
- * Whether this node is the one that differs: at one index, more than half of the voters have the same chain, but not this node.
- * @param disagreements by node: places where its chain differs from this node's
- * @returns the place with the others' chain; null when it is not, or nobody can tell
+ * Determines whether this node has diverged: at some index, a majority of the voters share a chain that differs from this node's.
+ * @param disagreements by node, the positions at which its chain differs from this node's
+ * @returns that index with the majority's chain; null if this node has not diverged, or no majority can decide
  */
 export function oddOneOut(disagreements: ReadonlyMap<string, readonly Mark[]>, voters: number): Mark | null {
   const majority = majorityOf(voters)

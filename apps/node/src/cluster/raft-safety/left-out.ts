@@ -1,7 +1,7 @@
 /**
- * Entries that a majority went on without (DESIGN.md, "A member that lost its Raft log"): the node that had them gives the messages
- * back to their senders (`set-aside.ts`), and tells the cluster, which begins a branch, so that clients that had them go back to what is
- * the same; and every node raises an alert.
+ * Handles entries that a majority continued without (DESIGN.md, "A member that lost its Raft log"). The node that had them returns the
+ * messages to their senders as undelivered (`set-aside.ts`), and reports the loss. The cluster then starts a new timeline, so that
+ * clients that received the entries rewind to the last common one, and every node raises an alert.
  */
 import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Authority } from '../../data/authority.ts'
@@ -13,7 +13,7 @@ import { randomToken } from '../../platform/random.ts'
 import { leftOutAction } from '../../state/apply/cluster.ts'
 import { systemActor } from '../../state/commands.ts'
 
-/** How long the alert stands: long enough to be seen after a week-end. */
+/** The alert stays raised long enough to be seen after a weekend. */
 const alertMs = 7 * 86_400_000
 const alertCode = 'entries-left-out'
 const againMs = 2000
@@ -41,7 +41,7 @@ export class LeftOut implements Part {
     this.#isPending = Object.keys(readLeftEntries(this.#core.folder.path)).length > 0
   }
 
-  /** Tells of what was kept here, once the log accepts changes. */
+  /** Reports the lost entries that this node has recorded, once the log is writable. */
   async #tell(): Promise<void> {
     const { folder, proposer } = this.#core
     if (!this.#isPending) return
@@ -64,7 +64,7 @@ export class LeftOut implements Part {
 
   #text({ name, channels }: LeftOutDetail): NodeText {
     const { directory } = this.#core
-    // Of direct channels only how many there are: who talks with whom is theirs.
+    // Direct channels are only counted, because their participants are private.
     const named = channels.flatMap(({ id, from, to }) => {
       const channel = directory.channels.get(id)?.name ?? null
       return channel === null ? [] : [msg`#${channel} ${from} to ${to}`]

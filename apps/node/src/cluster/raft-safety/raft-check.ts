@@ -1,10 +1,10 @@
 /**
- * Lets this node's etcd take part once nothing speaks against it (`raft-start.ts`), and has it join again when its Raft log was
- * lost.
+ * Starts this node's etcd once that is safe (`raft-start.ts`), or rejoins the cluster if the node has lost Raft log entries.
  *
- * 1 the other members say what they heard of this one's log; they answer before their own etcd runs · 2 the log is read, after
- * that, so that it has everything they can have heard · 3 the decision · 4 whenever a member is connected again later, the two
- * compare once more, because nobody may have been there to know better at the start.
+ * 1. Ask the other members how far they have seen this node's log reach. They respond even before their own etcd runs.
+ * 2. Read the local log. This comes second, so that an intact log contains everything that they can have seen.
+ * 3. Decide whether to start, wait or rejoin.
+ * 4. Compare again whenever a member reconnects, because the only member that knows of a loss may have been down at the start.
  */
 
 import { inEnglish, msg } from '@holdfast/api/contract/node-text'
@@ -38,18 +38,18 @@ const holdCode = 'raft-log'
 
 const againMs = 500
 const askMs = 2000
-/** A member that knows too few of the others of today still starts after this long. */
+/** After this long, a member starts even if too few peers have responded, because its member list may be out of date. */
 const patienceMs = 20_000
-/** Between two looks whether the others can go on without this node, which has forgotten something. */
+/** How often a node that has lost entries checks whether the others have a quorum without it. */
 const neededMs = 5000
-/** Terms that are told; each is an election. */
+/** The number of recent terms that are exchanged. Each election starts a term. */
 const toldTerms = 64
-/** How long a log that was read is told to others without reading it again. */
+/** How long a read of the log is reused for comparisons with peers. */
 const freshMs = 5000
 
 const questionSchema = z.object({
   heard: placeSchema.nullable(),
-  /** The last entry of each term in the log of the one that asks. */
+  /** The last entry of each term in the caller's log. */
   ends: z.array(z.tuple([z.int(), z.int()])).max(toldTerms),
 })
 
@@ -87,11 +87,11 @@ export interface RaftCheckOptions {
   peers: () => readonly KnownPeer[]
   leader: () => PeerAddress | null
   call: NodeCalls['call']
-  /** Whether the cluster writes, and could not without this node. */
+  /** Whether the cluster is writable, and would lose its quorum without this node. */
   isNeeded: () => boolean
   /** An operator has decided that this node continues alone. */
   decided: boolean
-  /** Whether the state has entries that only a log of this node's own can have brought. */
+  /** Whether the state contains entries that this node can only have applied from its own Raft log. */
   tookPart: () => boolean
   clock: Clock
   logger: Logger
@@ -105,17 +105,17 @@ export interface RaftCheckOptions {
 export class RaftCheck {
   readonly #o: RaftCheckOptions
   readonly #startedMs: number
-  /** Why this node does not vote; null: it does, or nothing is known yet. */
+  /** Why this node must not vote. Null if it may, or the check has not finished. */
   loss: string | null = null
-  /** Whether the others go on while this node has forgotten something: then nobody is to read here what may be old or different. */
+  /** Whether the others are continuing while this node has lost entries. It must then not serve reads, which may be stale or diverged. */
   isLeftOut = false
   #timer: NodeJS.Timeout | null = null
   #stopped = false
   /** Whether etcd was started. */
   #runs = false
-  /** The end of its log then. */
+  /** The last index of the Raft log when etcd was started. */
   #atStart = 0
-  /** Why the cluster did not take it in again. */
+  /** The reason for the cluster's latest refusal to readmit this node. */
   #refusal = ''
   readonly #reader: RaftLogReader
   #read: { log: Promise<RaftLog | null>; atMs: number } | null = null
@@ -128,7 +128,7 @@ export class RaftCheck {
 
   start(): void {
     const { holds } = this.#o
-    // The other copy takes part in its place: nothing that this log lacks is missed.
+    // This node is a clone, and the original participates instead, so it does not matter what this log lacks.
     if (holds.has(copyHold)) holds.release(holdCode)
     else void this.#decide()
   }
@@ -138,7 +138,7 @@ export class RaftCheck {
     if (this.#timer) clearTimeout(this.#timer)
   }
 
-  /** Answers another member, and hears what it knows of this one. */
+  /** Answers another member's comparison request, and checks the position that it has seen this node reach. */
   readonly answer = async (
     { heard, ends }: z.output<typeof questionSchema>,
     from: PeerCaller,
@@ -155,14 +155,14 @@ export class RaftCheck {
     }
   }
 
-  /** Only the log itself says whether it is shorter than another member knows: what etcd told last may be old. */
+  /** Reads the log again to see whether it is shorter than a peer remembers, because etcd's last reported index may be stale. */
   async #examine(heard: RaftPlace, by: string): Promise<void> {
     const log = await this.#readLog(0)
     if (log !== null && heard.memberId === log.memberId && heard.index > log.index)
       this.#foundOut(msg`its Raft log ends at entry ${log.index}, but ${by} saw it reach ${heard.index}`)
   }
 
-  /** Compares once more, as a member is connected again. */
+  /** Repeats the comparison when a member reconnects. */
   async meet(): Promise<void> {
     if (!this.#runs) return
     const facts = await this.#facts(await this.#askAll())
@@ -173,8 +173,9 @@ export class RaftCheck {
   }
 
   /**
-   * A majority that has written with this node has decided already without what it forgot. Now its vote can do no more harm, and
-   * those who know better need this majority to join it: so this node leaves when the others are one without it.
+   * Handles a loss that is found while etcd runs. If the quorum depends on this node, it has already committed without the lost
+   * entries, so this node's vote can do no further harm. The members that still have the entries need that quorum in order to rejoin.
+   * This node therefore leaves only once the others have a quorum without it.
    */
   #foundOut(loss: Text): void {
     const { isNeeded, logger } = this.#o
@@ -188,17 +189,17 @@ export class RaftCheck {
     }
   }
 
-  /** The state of this node differs from that of a majority: what its etcd holds may differ as well. */
+  /** This node's state differs from the majority's. It rejoins, because its Raft log may differ as well. */
   diverged(index: number): void {
     this.#stopFor(msg`its state diverged from the other nodes at entry ${index}`)
   }
 
-  /** etcd ended, and may do so at every start. */
+  /** Handles an exit of etcd whose cause would recur at every start. */
   ended(why: string): void {
-    // The leader holds entries for confirmed here that are not there, or other ones.
+    // The leader believes that this node has acknowledged entries that are missing here, or that differ.
     if (/tocommit\(\d+\) is out of range|conflict with committed entry|couldn't find local name/.test(why))
       this.#stopFor(msg`its Raft log lacks entries that it had acknowledged`)
-    // It begins a log only with the present list of members. To join again brings that list.
+    // etcd creates a log only with the current member list, which rejoining provides.
     else if (why.includes('error validating peerURLs'))
       this.#stopFor(msg`the cluster membership has changed since it was added`)
   }
@@ -261,7 +262,7 @@ export class RaftCheck {
     return asked.filter((witness) => witness !== null)
   }
 
-  /** Null when it does not answer. */
+  /** Returns null if the peer does not respond. */
   async #ask(peer: KnownPeer): Promise<Awake | null> {
     const { call, places, logger } = this.#o
     const known = places.of(peer.nodeId)
@@ -282,7 +283,7 @@ export class RaftCheck {
     }
   }
 
-  /** Becomes a new member; false when the others cannot do that now. */
+  /** Rejoins under a new member id. Returns false if the cluster cannot readmit this node now. */
   async #rejoin(asked: readonly Awake[]): Promise<boolean> {
     const { call, onRejoined, logger } = this.#o
     const leader = asked.find(({ leader }) => leader !== null)?.leader
@@ -300,7 +301,7 @@ export class RaftCheck {
     }
   }
 
-  /** From now on it does not vote; after the restart it decides with all that is known. */
+  /** Records the loss and restarts, so that this node stops voting. The check at startup then decides with all the evidence. */
   #stopFor(loss: Text): void {
     const { places, restart } = this.#o
     if (this.#stopped || !this.#runs || places.loss !== null) return
@@ -322,8 +323,9 @@ export class RaftCheck {
   }
 
   /**
-   * Nothing changes the log before etcd runs. At a cold start of all, when everybody asks everybody, it is read once.
-   * @param oldestMs how long ago it may have been read while etcd runs
+   * Reads the Raft log, with a cache. The log cannot change before etcd runs, so it is read only once at a cold start of the cluster,
+   * when every member queries every other.
+   * @param oldestMs the maximum age of a cached read while etcd runs
    */
   #readLog(oldestMs: number): Promise<RaftLog | null> {
     const { clock } = this.#o
@@ -339,7 +341,7 @@ export class RaftCheck {
   }
 }
 
-/** What a loss was found by, for those who look into it later. */
+/** The evidence of a loss, which is logged for later diagnosis. */
 function evidenceOf({ log, noted, witnesses }: StartFacts) {
   const ends = ({ terms, ...ends }: LogFacts) => ({ ...ends, terms: terms.slice(-3) })
   return {

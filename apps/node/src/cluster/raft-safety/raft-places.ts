@@ -1,6 +1,6 @@
 /**
- * How far every member's Raft log is known to go, this node's own included: kept in node.db, which neither the loss of the etcd
- * folder nor the restore of another member's machine takes back.
+ * Tracks the furthest known position of every member's Raft log, including this node's. The positions are stored in node.db, so they
+ * survive both the loss of the etcd folder and the rollback of another member's machine.
  */
 
 import { optionalNodeText } from '@holdfast/api/contract/node-text-schema'
@@ -16,21 +16,21 @@ import { wording } from '../../platform/texts.ts'
 
 /** Row of node_setting. */
 const key = 'cluster.raft'
-/** Members that are remembered; those heard of last stay. */
+/** The number of members tracked. Those that reported most recently are kept. */
 const keptMembers = 16
 
 export const placeSchema = z.object({ memberId: z.string().max(40), index: z.int().min(0) })
 
-/** With the newest entry of the state that the member had applied, and when it said so, ms since 1970. */
+/** Adds the last entry that the member had applied, and the time of its report in ms since 1970. */
 const rememberedSchema = placeSchema.extend({ entry: z.int().min(0), at: z.number() })
 type Remembered = z.output<typeof rememberedSchema>
 
 const noteSchema = z.object({
   places: z.record(z.string(), rememberedSchema),
-  /** Why this node must not take part under its present id; null: it may. */
+  /** Why this node must not participate under its current member id. Null if it may. */
   loss: z.string().nullable(),
   lossText: optionalNodeText,
-  /** Whether the state has to come from another member, since this one joined again. */
+  /** Whether this node has rejoined, and still needs a snapshot from another member. */
   stateless: z.boolean(),
 })
 type Note = z.output<typeof noteSchema>
@@ -62,7 +62,7 @@ export class RaftPlaces {
     return this.#note.places[nodeId] ?? null
   }
 
-  /** Remembers what a member, or this node's own etcd, has on its disk. */
+  /** Records the position that a member, or this node's own etcd, has stored on disk. */
   hear(report: Pick<HeardReport, 'nodeId' | 'memberId' | 'raftIndex' | 'index' | 'heardAt'>): void {
     const { nodeId, memberId, raftIndex, index: entry, heardAt: at } = report
     if (memberId === '' || raftIndex === 0) return
@@ -77,10 +77,7 @@ export class RaftPlaces {
     this.#isWritten = false
   }
 
-  /**
-   * Writes what was heard, without waiting for the disk: a power cut may take the last half minute of it, the end of the process
-   * nothing.
-   */
+  /** Writes the positions without waiting for fsync. A power failure may lose the last 30 s of them; a process crash loses nothing. */
   keep(): void {
     if (this.#isWritten) return
     this.#db.pragma('synchronous = NORMAL')
@@ -92,7 +89,7 @@ export class RaftPlaces {
     }
   }
 
-  /** From now on, also after a restart, this node does not take part under its present id. */
+  /** Durably records that this node must not participate under its current member id. */
   lost(loss: Text): void {
     const { message, text } = wording(loss)
     this.#note = { ...this.#note, loss: message, lossText: text }
@@ -100,8 +97,8 @@ export class RaftPlaces {
   }
 
   /**
-   * This node was given another id, and has neither a log nor a state of it. What it knew of the others may be of a past that
-   * they have left out.
+   * Records this node's new member id, for which it has neither a log nor a state yet. The other members' positions are dropped,
+   * because they may refer to entries that the cluster has discarded.
    */
   begin(nodeId: string, memberId: string): void {
     const places = { [nodeId]: { memberId, index: 0, entry: 0, at: 0 } }
@@ -109,14 +106,14 @@ export class RaftPlaces {
     this.#write()
   }
 
-  /** The state of another member is in place. */
+  /** Records that a snapshot from another member has been installed. */
   hasState(): void {
     if (!this.stateless) return
     this.#note = { ...this.#note, stateless: false }
     this.#write()
   }
 
-  /** This node begins a cluster of its own. */
+  /** Clears all positions, because this node is starting a new cluster. */
   forget(): void {
     this.#note = nothing
     this.#write()
@@ -128,7 +125,7 @@ export class RaftPlaces {
   }
 }
 
-/** How the state of this node enters the log at a start. */
+/** Determines how the log engine adopts this node's existing state at startup. */
 export function adoptsOf(membership: Membership, { stateless }: RaftPlaces): EtcdLogOptions['adopts'] {
   if (stateless) return 'nothing'
   if (membership.forceNew) return 'renamed'

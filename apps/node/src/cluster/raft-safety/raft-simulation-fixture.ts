@@ -1,6 +1,6 @@
 /**
- * Members of a Raft cluster in one thread, without time and network, driven by a seed: they write, elect, stop, lose their log
- * folder or are set back to an earlier state with all that they had written down, and start by `decideStart`.
+ * A seeded, single-threaded simulation of a Raft cluster, without clocks or a network. Members write, hold elections, stop, lose their
+ * log folder, or are rolled back with everything on their disk. They start according to `decideStart`.
  */
 
 import { inEnglish } from '@holdfast/api/contract/node-text'
@@ -74,7 +74,7 @@ export type Damage = 'folder' | 'set-back'
 export class RaftSimulation {
   readonly members: Member[]
   readonly acknowledged: number[] = []
-  /** A member that had been left out by others was found out, by what it confirmed or by its state. */
+  /** Counts the members whose divergence was detected, from their committed entries or their state. */
   found = 0
   leader: Member | null = null
   private readonly random: (below: number) => number
@@ -101,7 +101,7 @@ export class RaftSimulation {
     else this.decide(member)
   }
 
-  /** Everybody comes back, and all that can be repaired is. */
+  /** Starts all members, and repairs everything that can be repaired. */
   settle(): void {
     for (const member of this.members) member.up = true
     for (let i = 0; i < 20; i += 1) {
@@ -110,7 +110,7 @@ export class RaftSimulation {
     }
   }
 
-  /** One of three is set back and goes on with one that was away, before the third, who knows better, returns. */
+  /** 1 of 3 members is rolled back and continues with one that was down, before the third, which has the lost entries, returns. */
   goOnWithoutWitness(): void {
     const [setBack, behind, witness] = this.members as [Member, Member, Member]
     setBack.saved = structuredClone(setBack.disk)
@@ -129,7 +129,7 @@ export class RaftSimulation {
     this.decide(witness)
   }
 
-  /** Raft repeats an election until one wins, so here it does not depend on luck who stands. */
+  /** Raft repeats an election until a candidate wins, so the outcome here does not depend on the choice of candidate. */
   private writeAsOne(): void {
     this.elect(this.members.length)
     this.write()
@@ -155,13 +155,13 @@ export class RaftSimulation {
     return this.members.filter(({ runs }) => runs)
   }
 
-  /** Whether the cluster writes, and could not without this member. */
+  /** Whether the cluster is writable, and would lose its quorum without this member. */
   private isNeeded(member: Member): boolean {
     const others = this.running.filter((other) => other !== member)
     return this.leader !== null && this.isMajority(this.running) && !this.isMajority(others)
   }
 
-  /** Up to `tries` members stand, one after the other, until one wins. */
+  /** Up to `tries` members become candidates in turn, until one wins. */
   private elect(tries: number): void {
     if (this.leader !== null && this.isMajority(this.running)) return
     this.leader = null
@@ -198,13 +198,13 @@ export class RaftSimulation {
     for (const member of have) {
       member.disk.commit = leader.log.length
       member.disk.applied = leader.log.length
-      // One that learned has told how far it is before it gets a vote.
+      // A learner reports its position before it becomes a voter.
       if (!member.votes) this.note(member, member)
       member.votes = true
     }
   }
 
-  /** False when the member has confirmed something else there: its etcd ends, or its state is found to differ. */
+  /** Returns false if the member has committed a conflicting entry, so that its etcd exits or its state is found to have diverged. */
   private take(member: Member, leader: Member): boolean {
     const { disk } = member
     const before = member.log.slice(0, disk.commit)
@@ -263,7 +263,7 @@ export class RaftSimulation {
         entries: own === null || facts === null ? [] : comparable(facts, lastOfTerms(own)),
         known: disk.places[other.name] ?? null,
       }
-      // It hears of it by being asked.
+      // The peer learns of its loss from the query.
       if (forgot(witness) && !this.isNeeded(other)) this.lost(other, 'another member knows of more')
       return [witness]
     })

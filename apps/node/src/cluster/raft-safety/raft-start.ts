@@ -1,49 +1,49 @@
 /**
- * Whether a member's etcd may take part. Raft relies on every member to keep what it has confirmed and to remember its votes:
- * one that lost a part of its log can help to elect a leader that lacks acknowledged entries, and they are gone without a word.
- * So a member with evidence of a loss never takes part under its old id; it becomes a new one that first learns.
+ * Decides whether a member's etcd may start. Raft requires every member to keep the entries that it has acknowledged, and its votes. A
+ * member that lost part of its log can help elect a leader that lacks committed entries, which are then silently lost. So a member
+ * with evidence of a loss never participates under its old id; it rejoins as a learner with a new id.
  */
 
 import { msg } from '@holdfast/api/contract/node-text'
 import type { Text } from '@holdfast/api/contract/text-fields'
 import type { TermPlace } from '../../log/etcd/raft-log.ts'
 
-/** How far the log of a member was once known to go. */
+/** The furthest position that a member's log is known to have reached. */
 export interface RaftPlace {
   memberId: string
-  /** 0: it was just given this id and has no log yet. */
+  /** 0 if the member has just received this id and has no log yet. */
   index: number
 }
 
-/** What a log folder says of itself. */
+/** The facts that are read from a member's log folder. */
 export interface LogFacts extends RaftPlace {
-  /** Its entries up to here are on a majority. */
+  /** The commit index: a majority has the entries up to here. */
   commit: number
   terms: TermPlace[]
 }
 
-/** An entry by its place, its term and the checksum of what it holds. */
+/** An entry's index, term and content checksum. */
 export type KnownEntry = [index: number, term: number, sum: number]
 
 export interface OwnLog extends LogFacts {
-  /** Null when it is not known any more. */
+  /** Returns null if the entry's checksum is no longer available. */
   sumOf: (index: number) => number | null
 }
 
 /** What another member answered. */
 export interface Witness {
   name: string
-  /** Whether it can write, without this node: it leads, or follows a leader. */
+  /** Whether the peer can write without this node, because it is the leader or follows one. */
   writes: boolean
-  /** The furthest that it heard of this node; null: nothing. */
+  /** The furthest position that the peer has seen this node reach, or null. */
   heard: RaftPlace | null
-  /** The end of its own log; null: it has none. */
+  /** The end of the peer's own log. Null if it has no log. */
   log: LogFacts | null
-  /** For each term that both have, the last entry that both could have of it. */
+  /** For each term that both logs contain, the last entry of that term that both should have. */
   entries: readonly KnownEntry[]
-  /** Whether its etcd takes part. */
+  /** Whether the peer's etcd is running. */
   runs: boolean
-  /** The furthest that this node heard of it; null: nothing. */
+  /** The furthest position that this node has seen the peer reach, or null. */
   known: RaftPlace | null
 }
 
@@ -53,16 +53,16 @@ export interface StartFacts {
   /** A loss that was found before and is not repaired yet. */
   found: Text | null
   log: OwnLog | null
-  /** What this node wrote down beside its log; null: nothing, as before its first start. */
+  /** This node's own position as recorded in node.db. Null if there is none, as before its first start. */
   noted: RaftPlace | null
-  /** Whether its state has entries that it can only have from a log of its own. */
+  /** Whether the state contains entries that this node can only have applied from its own Raft log. */
   tookPart: boolean
   /** Members, this node included. */
   members: number
   witnesses: readonly Witness[]
-  /** It has waited so long for the others that some may never answer. */
+  /** The wait for the other members has timed out; some may never respond. */
   patient: boolean
-  /** Its etcd runs already, as a member of a majority or waiting for one. */
+  /** This node's etcd is already running, with or without a quorum. */
   runs: boolean
 }
 
@@ -71,8 +71,13 @@ type Others = 'write' | 'enough' | 'few'
 export type Start = 'start' | 'wait' | 'rejoin' | 'ask'
 
 /**
- * `write`: they go on without this node · `enough`: those who answered are a majority together with it · `few`: they are not.
- * `ask` also goes on looking: as soon as a majority is there without this node, it rejoins.
+ * The action, by the evidence of a loss and the state of the other members:
+ *
+ * - `write`: they are writable without this node.
+ * - `enough`: those that responded form a majority with this node.
+ * - `few`: they do not.
+ *
+ * `ask` alerts the operator and keeps checking, so the node rejoins as soon as the others have a quorum without it.
  */
 const starts: Record<Evidence, Record<Others, Start>> = {
   none: { write: 'start', enough: 'start', few: 'wait' },
@@ -83,12 +88,13 @@ export function decideStart(facts: StartFacts): { start: Start; loss: Text | nul
   if (facts.decided) return { start: 'start', loss: null }
   const loss = lossOf(facts)
   const start = starts[loss === null ? 'none' : 'lost'][othersOf(facts)]
-  // Together with one that forgot, this node could elect the wrong leader; that one is told at this moment, and stops.
+  // Together with a peer that has lost entries, this node could elect the wrong leader. It waits, because its query has just told that
+  // peer of the loss, and the peer will stop.
   const unsafe = start === 'start' && facts.witnesses.some((witness) => !witness.writes && forgot(witness))
   return { start: unsafe ? 'wait' : start, loss }
 }
 
-/** Whether a member takes part although its log was once longer. */
+/** Whether a member's etcd is running although its log is shorter than it once was. */
 export function forgot({ runs, log, known }: Pick<Witness, 'runs' | 'log' | 'known'>): boolean {
   return runs && log !== null && known?.memberId === log.memberId && known.index > log.index
 }
@@ -104,7 +110,7 @@ export function lossOf(facts: StartFacts): Text | null {
   return found ?? forgottenOf(facts) ?? (log && conflictOf(log, facts))
 }
 
-/** Evidence that stays, also when the member that gave it is gone again. */
+/** Evidence of lost entries that remains valid even after the member that supplied it has become unavailable. */
 export function forgottenOf({ log, noted, tookPart, witnesses }: StartFacts): Text | null {
   if (log === null) {
     if (noted === null ? tookPart : noted.index > 0) return msg`its Raft log is gone`
@@ -123,13 +129,17 @@ export function forgottenOf({ log, noted, tookPart, witnesses }: StartFacts): Te
 const isSame = (heard: RaftPlace, noted: RaftPlace | null) =>
   noted === null || heard.memberId === noted.memberId
 
-/** Two members have confirmed different entries at one place: one of them was left out by a majority that had forgotten. */
+/**
+ * Detects that 2 members have committed different entries at one index, because a majority that had lost entries continued without one
+ * of them.
+ */
 function conflictOf(log: OwnLog, { witnesses, members, runs }: StartFacts): Text | null {
   const others = witnesses.filter((witness) => conflict(log, witness))
   const [other] = others
   if (other === undefined) return null
   const agreeing = witnesses.filter((witness) => witness.log !== null && !others.includes(witness))
-  // A majority is what counts. One that does not run yet gives way to those who write, and else starts only with those who agree.
+  // The majority decides. A node whose etcd is not running yet also yields to writable peers, and otherwise starts only if a majority
+  // agrees with it.
   const isOdd =
     others.length > members / 2 ||
     (!runs && (others.some(({ writes }) => writes) || agreeing.length + 1 <= members / 2))
@@ -137,8 +147,8 @@ function conflictOf(log: OwnLog, { witnesses, members, runs }: StartFacts): Text
 }
 
 /**
- * An index and a term name one entry and all before it (Raft, Log Matching), unless a member that forgot its vote has given the term
- * a second leader. Then etcd would take both logs for the same, so what the entries hold is compared as well.
+ * An index and a term identify an entry and all entries before it (Raft's Log Matching property), unless a member that lost its vote
+ * has given the term a second leader. etcd would then treat the 2 logs as equal, so the entries' checksums are compared as well.
  */
 export function conflict(own: OwnLog, { log, entries }: Pick<Witness, 'log' | 'entries'>): boolean {
   if (log === null) return false
@@ -151,7 +161,7 @@ export function conflict(own: OwnLog, { log, entries }: Pick<Witness, 'log' | 'e
 
 const differ = (a: number | null, b: number | null) => a !== null && b !== null && a !== b
 
-/** The entries of a log by which another one, that has these last entries of its terms, can be compared with it. */
+/** Selects the entries of this log with which a peer can compare its own, given the last entry of each term in the peer's log. */
 export function comparable(own: OwnLog, ends: readonly TermPlace[]): KnownEntry[] {
   return ends.flatMap(([end, term]): KnownEntry[] => {
     const last = lastOfTerms(own).find((each) => each[1] === term)

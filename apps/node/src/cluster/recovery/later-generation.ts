@@ -1,11 +1,11 @@
 /**
- * After a recovery from lost quorum one survivor goes on as the next generation of the cluster, and the nodes that were given up
- * as lost may come back. They must not write beside it, and nobody may stop a node by telling it so:
+ * After a recovery from lost quorum, one survivor continues as the cluster's next generation, and the abandoned nodes may return. They
+ * must not accept writes (split brain), but an unauthenticated claim must not be able to stop a node either:
  *
- * 1 Only an answer to this node's own question counts, of a member that has shown the key that its row pins, or the signature of
- *   a member, which clients carry (signed-generation.ts). What else comes in a request is never acted on.
- * 2 This node then takes no changes, and can still be read. A person decides which of the two is right.
- * 3 It takes changes again when the member that said so is removed here, or when this node itself is of that generation.
+ * 1. A node believes only 2 sources: the response to its own request from a member with a pinned key, and a member's signature that a
+ *    client presents (signed-generation.ts). It never acts on any other claim in an incoming request.
+ * 2. The node then becomes read-only, and an operator decides which side is right.
+ * 3. It becomes writable again when the reporting member is removed here, or when the node itself has reached that generation.
  */
 
 import { inEnglish, msg } from '@holdfast/api/contract/node-text'
@@ -22,9 +22,9 @@ const claimSchema = z.object({ nodeId: z.string(), generation: z.string() })
 type Claim = z.output<typeof claimSchema>
 
 export interface LaterGenerationOptions {
-  /** This node's own. */
+  /** This node's generation. */
   generation: string
-  /** The name of a member of today; null: it is none. */
+  /** The name of a current member, or null if the node is not one. */
   nameOf: (nodeId: string) => string | null
   holds: Holds
   values: NodeValues
@@ -43,8 +43,8 @@ export class LaterGeneration {
   }
 
   /**
-   * A member that this node asked, and whose key it has checked, is of another generation; or its signature says so. Returns
-   * whether that is news.
+   * Handles a member's claim of another generation, made in an authenticated response or proven by its signature. Returns whether this
+   * node has newly learned of a later generation.
    */
   heard(generation: string, nodeId: string): boolean {
     const { holds, values, logger, nameOf } = this.#o
@@ -67,14 +67,17 @@ export class LaterGeneration {
     if (isOver || this.#o.nameOf(claim.nodeId) === null) this.#release()
   }
 
-  /** Removing the member that said so decides against it, and is a change itself. */
+  /**
+   * Lifts the hold during the removal of the member that reported the later generation. The removal overrules it, and is itself a
+   * write.
+   */
   async whileRemoving<T>(nodeId: string, remove: () => Promise<T>): Promise<T> {
     this.#doubted = nodeId
     if (this.#claim?.nodeId === nodeId) this.#release()
     try {
       return await remove()
     } finally {
-      // If it is still a member, its next answer counts again.
+      // If the removal failed, the member's next response counts again.
       this.#doubted = null
     }
   }

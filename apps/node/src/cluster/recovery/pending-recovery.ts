@@ -24,7 +24,7 @@ export function writePendingRecovery(core: Authority, pending: PendingRecovery):
   core.values.write(key, pending)
 }
 
-/** Writes a recovery that was begun into the log, once it takes changes; true when there is none left. */
+/** Records a pending recovery in the log, once the log is writable. Returns true if none is pending any more. */
 export async function finishRecovery(
   core: Authority,
   cluster: { nodeId: string; generation: string; log: { readonly writable: boolean } },
@@ -33,7 +33,7 @@ export async function finishRecovery(
   if (stored === null) return true
   const parsed = pendingSchema.safeParse(stored.value)
   if (!cluster.log.writable) return false
-  // The others came back between the decision and the restart: it is for the next run to write.
+  // The others returned between the decision to recover and the restart. The process after the restart records the recovery.
   if (core.folder.membership.read()?.generation !== cluster.generation) return false
   if (parsed.success && parsed.data.generation === cluster.generation) {
     const { actor, generation, index, knownLoss } = parsed.data

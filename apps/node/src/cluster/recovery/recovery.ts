@@ -1,4 +1,4 @@
-/** Continuing with one survivor after quorum was lost for good. */
+/** Recovers a cluster from a single survivor after a permanent loss of quorum. */
 import type { RecoveryPlan } from '@holdfast/api/contract/cluster'
 import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { withTexts } from '@holdfast/api/contract/text-fields'
@@ -23,7 +23,7 @@ export async function recoveryPlan(core: Authority, cluster: ClusterNode): Promi
   const { folder, clock } = core
   const others = await Promise.all(
     cluster.peers().map(async (peer) => {
-      // Without a majority only what was written down is known of those who are away.
+      // Without a quorum, the stored position is all that is known about an unreachable member.
       const known = cluster.places.of(peer.nodeId)
       const status = await statusOf(cluster, peer)
       const { nodeId, name } = peer
@@ -69,7 +69,7 @@ export async function recoveryPlan(core: Authority, cluster: ClusterNode): Promi
   }
 }
 
-/** Null when it does not answer: as far as this node can tell, it is lost. */
+/** Returns null if the peer does not respond, in which case the plan treats it as lost. */
 async function statusOf(
   cluster: ClusterNode,
   peer: KnownPeer,

@@ -7,7 +7,7 @@ import type { Logger } from '../../platform/logger.ts'
 const againMs = 2000
 
 export interface RestorerOptions {
-  /** Where to ask, the best first. */
+  /** The members to ask, in order of preference. */
   peers: () => KnownPeer[]
   /** Downloads a verified snapshot of that member and makes it ready for the next start. */
   download: (peer: KnownPeer, signal: AbortSignal) => Promise<{ index: number; bytes: number }>
@@ -16,7 +16,7 @@ export interface RestorerOptions {
   onReady: (from: KnownPeer) => void
 }
 
-/** Takes this node's state from another member; tries until one gives it. */
+/** Replaces this node's state with a snapshot from another member. It retries until one provides it. */
 export class Restorer {
   private readonly o: RestorerOptions
   private readonly abort = new AbortController()
@@ -58,7 +58,7 @@ export class Restorer {
   }
 }
 
-/** Those whose state agrees with most, and who are there, first. */
+/** Sorts live, online peers first, and among them those whose state chain agrees. */
 export function bestFirst(
   peers: readonly KnownPeer[],
   { chains, reports }: Pick<EtcdLog, 'chains' | 'reports'>,

@@ -6,7 +6,7 @@ import { fileSteps } from '../../peer/file-steps.ts'
 import { setAsideRows } from '../../state/apply/set-aside.ts'
 import { systemActor } from '../../state/commands.ts'
 
-/** Gives the messages that this node's former state had, and the present one lacks, back to their senders. */
+/** Returns the messages that were in this node's previous state, but are not in the current one, to their senders as undelivered. */
 export async function setLeftMessagesAside({ folder, proposer, incidents }: Authority): Promise<void> {
   const left = readLeftMessages(folder.path)
   if (left.length === 0) return

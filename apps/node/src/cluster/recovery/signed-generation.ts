@@ -1,7 +1,7 @@
 /**
- * A cluster that is recovered without some of its nodes begins another branch, whose name every client carries with its places.
- * The survivor signs the name, so that a node that was given up, and may have a majority with others like it, believes the
- * clients: it stops taking messages that would be lost, although no survivor is there to tell it.
+ * A cluster that is recovered without some of its nodes starts a new timeline, whose id every client stores with its positions. The
+ * survivor signs that id, so that an abandoned node can trust it when a client presents it. Abandoned nodes may have a quorum among
+ * themselves; this stops them from accepting messages that would be lost, even if they cannot reach the survivor.
  */
 import { createPrivateKey, sign, verify, X509Certificate } from 'node:crypto'
 import type { Authority } from '../../data/authority.ts'
@@ -11,9 +11,9 @@ import type { LaterGeneration } from './later-generation.ts'
 /** GENERATION.SIGNATURE, the signature in base64url: at most `limits.branchLength` characters. */
 const form = /^(\d+-[0-9a-f]+)\.([\w-]{86})$/
 const encoding = 'ieee-p1363'
-/** Of what members tell each other. */
+/** The message kind on the peer link. */
 const kind = 'recovery'
-/** So that the signature says nothing else, wherever the key is used. */
+/** The prefix provides domain separation: the signature is not valid for any other use of the key. */
 const signed = (generation: string) => Buffer.from(`holdfast generation ${generation}`)
 
 export interface NodeCertificate {
@@ -21,7 +21,7 @@ export interface NodeCertificate {
   certificate: string
 }
 
-/** Takes proofs from clients, by what is returned, and from members that a client has shown one. */
+/** Listens for proofs that other members forward. Returns the function that accepts a proof from a client, and forwards it if it is new. */
 export function hearProofs(
   {
     links,
@@ -40,7 +40,7 @@ export function hearProofs(
   }
 }
 
-/** @param key PEM, of the certificate by which the others know this node */
+/** @param key the private key of this node's registered certificate, PEM */
 export function signGeneration(generation: string, key: string): string {
   const signature = sign('sha256', signed(generation), {
     key: createPrivateKey(key),
@@ -49,7 +49,7 @@ export function signGeneration(generation: string, key: string): string {
   return `${generation}.${signature.toString('base64url')}`
 }
 
-/** The generation that the name of a branch proves, and the node that signed it; null: it proves none. */
+/** The generation that a timeline id proves, and the node that signed it. Null if the id has no valid signature. */
 export function provenGeneration(
   branch: string,
   nodes: () => readonly NodeCertificate[],
