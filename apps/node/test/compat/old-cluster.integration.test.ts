@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { AlarmRecipient, AlarmView } from '@holdfast/api/contract/alarm-state'
-import semver from 'semver'
 import { afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { supports } from '../../src/state/feature-gates.ts'
 import { expectResult } from './checks/recorded.ts'
@@ -16,13 +15,11 @@ import type { ClusterReport, Scenario } from './update-cluster.ts'
 
 const guardMs = 600_000
 
-/** A recipient's site depends on presence, which a member stores only once a minute. From 0.4.0 on, an answer stores its site. */
-function withoutLastSites(version: string, query: RecordedQuery): RecordedQuery {
+/** A recipient's site depends on presence, which a member stores only once a minute. Only an answer at an edge node stores its site. */
+function withoutLastSites(query: RecordedQuery): RecordedQuery {
   if (query.procedure !== 'alarms.recipients') return query
   const result = query.result as { recipients: AlarmRecipient[] }
-  const recipients = result.recipients.map(({ site, ...each }) =>
-    each.acknowledged && semver.gte(version, '0.4.0') ? { ...each, site } : each,
-  )
+  const recipients = result.recipients.map(({ site, ...each }) => each)
   return { ...query, result: { ...result, recipients } }
 }
 
@@ -99,7 +96,7 @@ describe.each(cases)('a cluster of $version, $scenario', ({ scenario, ...release
   else
     test('the member that lacked the log returns the recorded content', () => {
       for (const [index, query] of report.manifest.queries.entries()) {
-        const recorded = withoutLastSites(release.version, {
+        const recorded = withoutLastSites({
           ...query,
           result: sortedById(query, query.result),
         })

@@ -4,6 +4,7 @@ const volatile = new Set(['lastSeenAt', 'presence', 'sessions'])
 const volatileOf: Record<string, string[]> = {
   'alarms.list': ['actions', 'remainingMs', 'onDuty', 'standby'],
   'alarms.recipients': ['actions', 'remainingMs', 'reachable', 'onDuty', 'standby'],
+  'alarms.timeline': ['times', 'lastAt'],
   'auditForwarding.status': ['backlog', 'failure'],
   'backupTarget.status': ['copying', 'failure', 'nodes'],
   'duty.calendar': ['warnings'],

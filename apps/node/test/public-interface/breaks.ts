@@ -24,4 +24,12 @@ export const breaks: readonly Break[] = [
     pattern: /^sdk client\/node-key-file writePrivateFile was removed/,
     changelog: 'Import `writePrivateFile` from `@holdfast/api/client/private-file`',
   },
+  {
+    pattern: /^(commands acks --json|procedures alarms\.recipients) output .* \.silenced was removed/,
+    changelog: 'no longer have the optional field `silenced`',
+  },
+  {
+    pattern: /^commands edge users --json output \.status no longer has the value "needs-update"/,
+    changelog: 'no longer has the status `needs-update`',
+  },
 ]
