@@ -159,7 +159,7 @@ export class ClusterNode {
         if (!writable) return
         this.ownAddress.confirm()
         void this.record.runNow()
-        // This is recorded only once the cluster is writable, so that an interrupted first start is repeated.
+        // The forced start of a recovery is cleared only once the cluster is writable, so that an interrupted one is repeated.
         folder.membership.tookPart(membership.generation)
       },
     })

@@ -232,8 +232,8 @@ function uploadTo(
       if (request.getMethod() !== 'DELETE') await demandUnchanged(content, size)
       return sign(request)
     },
-    // The library starts a new upload after any error response to HEAD, and treats a fully transferred upload as accepted. This hook
-    // prevents both by throwing, which makes the library retry.
+    // The library starts a new upload after any error response to HEAD, and treats a fully transferred upload as accepted. So this hook
+    // throws on a transient error, and asks the node whether it accepted a complete file. What it throws goes to `onShouldRetry`.
     onAfterResponse: async (request, response) => {
       if (request.getMethod() !== 'HEAD') return
       const refusal = refusalIn(response)
