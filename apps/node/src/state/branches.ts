@@ -1,20 +1,20 @@
 /**
- * Branches of the past. A data folder, a disk or a virtual machine that is set back gives sequences again that somebody may
- * have seen with other entries, and does not know it. Therefore every process that may write alone begins a branch of its own,
- * and a client names the one that its places are on: where both have gone the same way, it goes on, and it goes back to there
- * where they have not. Nobody has to be believed for that, and it costs a row for each start. Clusters have one log that
- * all nodes agree on, and begin a branch only when they are recovered without some of them.
+ * Timelines. After its data folder, disk or virtual machine is rolled back, a node reuses sequence numbers that clients may have seen
+ * with other entries, and it cannot detect that. Every process that writes alone therefore starts a timeline, and a client names the
+ * timeline of its positions. The client continues where both histories agree, and rewinds to their fork point where they do not.
+ * This trusts no client, and costs 1 row per start. A cluster has one agreed log, and starts a timeline only when it is recovered
+ * without some of its members.
  */
 
 import { createHash } from 'node:crypto'
 import { prepared, type Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 
-/** The branch of a facility from before branches had names. */
+/** The timeline of a state that has recorded none. */
 export const firstBranch = '0'
-/** Branches that are remembered; a place on an older one is worth nothing. */
+/** A position on an older timeline than these cannot be used. */
 export const keptBranches = 1000
-/** A run's name ends with marks of those so many branches before it: of a run that is unknown here, one of them may not be. */
+/** A run's ID ends with markers of the timelines at these distances before it, so a node can find an ancestor of an unknown run. */
 const ancestors = [1, 2, 3, 5, 9, 17, 33, 65]
 
 type Branch = Row<'branch', 'no' | 'id' | 'entries'>
@@ -30,7 +30,7 @@ const byNumber = (db: Database.Database, no: number): Branch | undefined =>
     ? none
     : (db.prepare('SELECT no, id, entries FROM branch WHERE no = ?').get(no) as Branch | undefined)
 
-/** The branch begins with the state as it is now; once for each id. Part of the transaction that is open. */
+/** Starts a timeline at the current state, in the open transaction. Repeating the latest ID does nothing. */
 export function beginBranch(db: Database.Database, { id, at }: { id: string; at: number }): void {
   const { no, id: known } = newest(db)
   if (id === known) return
@@ -41,7 +41,7 @@ export function beginBranch(db: Database.Database, { id, at }: { id: string; at:
   ).run(no + 1)
 }
 
-/** A branch of a state that parted from another one before: `shared` has the places, by channel number, where they did. */
+/** Starts a timeline for a state that forked from another one earlier. `shared` has the fork point of each channel. */
 export function beginForkedBranch(
   db: Database.Database,
   { id, at, shared }: { id: string; at: number; shared: readonly [channelNo: number, head: number][] },
@@ -54,7 +54,7 @@ export function beginForkedBranch(
   for (const [channelNo, head] of shared) store.run(no, channelNo, head)
 }
 
-/** The branch of a process that writes alone; returns its id. @param random what no other run has, 8 characters */
+/** Starts the timeline of a process that writes alone, and returns its ID. @param random 8 characters, unique to this run */
 export function beginRun(db: Database.Database, { random, at }: { random: string; at: number }): string {
   const id = runName(db, random)
   beginBranch(db, { id, at })
@@ -62,29 +62,29 @@ export function beginRun(db: Database.Database, { random, at }: { random: string
 }
 
 /**
- * A branch in the middle of a run whose state was set back together with the process, at a moment that nobody knows: only what
- * was there when the run began is sure to be shared.
+ * Starts a timeline in a run that was rolled back together with its process. The fork point is unknown, so only the entries from
+ * before the run count as shared.
  */
 export function beginRunAgain(db: Database.Database, { random, at }: { random: string; at: number }): void {
   insertBranch(db, { no: newest(db).no + 1, id: runName(db, random), entries: entriesOf(db) }, at)
 }
 
-/** The process that writes alone ends in order, and nobody will be told more on its branch; or a cluster goes on with it. */
+/** True when a process that writes alone stops in order, which completes its timeline. False when a cluster continues it. */
 export function setWhole(db: Database.Database, isWhole: boolean): void {
   db.prepare('UPDATE branch SET isWhole = ? WHERE no = (SELECT max(no) FROM branch)').run(Number(isWhole))
 }
 
-/** Whether the state has all that anybody was told on the branch, so that its clients need not go back anywhere. */
+/** Whether the state has every entry that was delivered on the timeline, so that no client has to rewind. */
 export const isWhole = (db: Database.Database, branch: string): boolean =>
   db.prepare('SELECT isWhole FROM branch WHERE id = ?').pluck().get(branch) === 1
 
 export const currentBranch = (db: Database.Database): string => newest(db).id
 
-/** When a branch began, ms since 1970; null: it is not known. A restored node's branch has its id. */
+/** When a timeline began, in ms since 1970; null if unknown. A restored node's timeline has the node's ID. */
 export const beganAt = (db: Database.Database, id: string): number | null =>
   (db.prepare('SELECT at FROM branch WHERE id = ?').pluck().get(id) as number | undefined) ?? null
 
-/** Ids of the nodes from whose backups a node comes, over all restores: one that runs all the same is another copy of it. */
+/** The IDs of the nodes whose backups this node descends from. If one of them still runs, it is another copy of this node. */
 export function restoredFrom(db: Database.Database, nodeId: string): ReadonlySet<string> {
   const found = new Set<string>()
   const events = db
@@ -105,8 +105,8 @@ export function restoredFrom(db: Database.Database, nodeId: string): ReadonlySet
 }
 
 /**
- * How far a channel, by its number, is the same on the branch `from` and on the current one; null when it is the current
- * one. Of a branch of which nothing is known nothing is the same.
+ * Returns, by channel number, the last sequence that the timeline `from` shares with the current one; null if `from` is current.
+ * An unknown timeline shares nothing.
  */
 export function sharedWith(db: Database.Database, from: string): ((channelNo: number) => number) | null {
   if (from === currentBranch(db)) return null
@@ -120,21 +120,21 @@ export function sharedWith(db: Database.Database, from: string): ((channelNo: nu
   return (channelNo) => (head.get(channelNo, until) as number | undefined) ?? 0
 }
 
-/** Number of the branch at whose beginning this past and that of `from` were still the same. */
+/** The number of the last timeline at whose start this history and that of `from` were identical. */
 function lastCommon(db: Database.Database, from: string): number | null {
   const known =
     from === firstBranch
       ? 0
       : (db.prepare('SELECT no FROM branch WHERE id = ?').pluck().get(from) as number | undefined)
-  // The next branch begins with all that this one had, unless old ones were forgotten.
+  // The next timeline starts with all entries of this one, unless it has been pruned.
   if (known !== undefined) return byNumber(db, known + 1) === undefined ? null : known + 1
   const run = parseRun(from)
   if (run === null) return null
   for (const [i, distance] of ancestors.entries()) {
     const ancestor = byNumber(db, run.no - distance)
     if (ancestor === undefined || markOf(ancestor.id) !== run.marks[i]) continue
-    // They parted while the ancestor was written. What came next is shared only if the unknown run did not begin before it:
-    // that one may be of a copy of this node, which went its own way earlier.
+    // The histories forked during the ancestor. The next timeline's start is shared only if the unknown run did not begin before it,
+    // because that run may belong to a copy of this node that forked earlier.
     const next = distance === 1 ? byNumber(db, ancestor.no + 1) : undefined
     return next !== undefined && next.entries <= run.entries ? next.no : ancestor.no
   }
@@ -156,7 +156,7 @@ function insertBranch(db: Database.Database, { no, id, entries }: Branch, at: nu
 const entriesOf = (db: Database.Database): number =>
   db.prepare('SELECT coalesce(sum(head), 0) FROM channel').pluck().get() as number
 
-/** rNUMBER.ENTRIES.RANDOM.MARK.MARK…, numbers to the base of 36: at most `limits.branchLength` characters. */
+/** rNUMBER.ENTRIES.RANDOM.MARKER.MARKER…, with numbers in base 36: at most `limits.branchLength` characters. */
 function runName(db: Database.Database, random: string): string {
   const no = newest(db).no + 1
   const marks = ancestors.flatMap((distance) => {

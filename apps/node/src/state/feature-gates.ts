@@ -1,9 +1,5 @@
 /** Version gates over the table in contract/features.ts. */
-import { HoldfastError } from '@holdfast/api/contract/errors'
 import { type Feature, features } from '@holdfast/api/contract/features'
-import type { NodeText } from '@holdfast/api/contract/node-text'
-import { nodeTextFor } from '@holdfast/api/contract/node-text-schema'
-import type { Text } from '@holdfast/api/contract/text-fields'
 import { compareVersions, isVersion } from '../platform/versions.ts'
 import type { Directory } from './directory.ts'
 
@@ -24,20 +20,4 @@ export function coreSupports(
   if (typeof followed === 'string' && !supports(followed, feature)) return false
   for (const { version } of nodes.values()) if (!supports(version, feature)) return false
   return true
-}
-
-/** The `NodeText` that a command may store beside `english`: none if that was shortened, or while a core node would not store it. */
-export const storableText = (
-  directory: Parameters<typeof coreSupports>[0],
-  english: string,
-  text: Text | undefined,
-): NodeText | undefined => (coreSupports(directory, 'nodeTexts') ? nodeTextFor(english, text) : undefined)
-
-/** @throws HoldfastError `conflict` unless every core node supports the feature */
-export function demandFeature(directory: Parameters<typeof coreSupports>[0], feature: Feature): void {
-  if (!coreSupports(directory, feature))
-    throw new HoldfastError(
-      'conflict',
-      `This feature needs version ${features[feature]} on every core node; update them first.`,
-    )
 }

@@ -2,7 +2,7 @@
 const rememberedChains = 4096
 /** Others' chains at indexes that this node has not reached. */
 const pendingChains = 64
-/** Every so many entries the chain is reported as a mark. */
+/** The chain is sampled for the other members at every index that is a multiple of this. */
 const markEvery = 16
 const reportedMarks = 16
 
@@ -12,7 +12,7 @@ export type Mark = [index: number, chain: string]
 export class ChainHistory {
   private readonly chains = new Map<number, string>()
   private readonly ahead = new Map<string, Mark[]>()
-  /** By node: the newest places where its chain differs from this node's, oldest first. */
+  /** By node: the latest samples at which its chain differs from this node's, oldest first. */
   private readonly differs = new Map<string, Mark[]>()
   private readonly agrees = new Map<string, number>()
 
@@ -29,7 +29,7 @@ export class ChainHistory {
     }
   }
 
-  /** The newest marks of this node, oldest first. */
+  /** The latest samples of this node, oldest first. */
   marks(index: number): Mark[] {
     const marks: Mark[] = []
     for (let at = index - (index % markEvery); at > 0 && marks.length < reportedMarks; at -= markEvery) {
@@ -40,7 +40,7 @@ export class ChainHistory {
     return marks
   }
 
-  /** What another node says of its chain. */
+  /** Compares the samples that another node has reported. */
   hear(nodeId: string, index: number, marks: readonly Mark[]): void {
     const waiting = this.ahead.get(nodeId) ?? []
     const last = waiting.at(-1)?.[0] ?? 0
@@ -62,12 +62,12 @@ export class ChainHistory {
     return this.agrees.has(nodeId) ? true : null
   }
 
-  /** The newest place where the node's chain is known to have equalled this one's; 0 when none is. */
+  /** The latest index at which the node's chain is known to have equalled this one's; 0 when none is. */
   agreedAt(nodeId: string): number {
     return this.agrees.get(nodeId) ?? 0
   }
 
-  /** Nodes whose chain differs, with the newest places, oldest first. */
+  /** Nodes whose chain differs, with their latest samples, oldest first. */
   disagreements(): ReadonlyMap<string, readonly Mark[]> {
     return this.differs
   }

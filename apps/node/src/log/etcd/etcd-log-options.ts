@@ -21,7 +21,7 @@ export interface EtcdLogOptions {
   adopts: 'founder' | 'renamed' | 'member' | 'nothing'
   /** Whether etcd starts only when `takePart` is called. */
   waits: boolean
-  /** Whether this node is a member no more: its state can be read, and nothing else is begun. */
+  /** Whether this node has been removed: its state can be read, and etcd does not start. */
   retired: boolean
   clientPort: number
   /** As they are now: they change while it runs. */
@@ -30,7 +30,7 @@ export interface EtcdLogOptions {
   clock: Clock
   time: FacilityTime
   logger: Logger
-  /** Why this node takes no changes although the cluster might, in one line; null: it does. */
+  /** Why this node is read-only even with a quorum; null if it is not. */
   held: () => Text | null
   /** What is known about why the others cannot be reached, a sentence; null: nothing. */
   lost: () => Text | null
@@ -39,7 +39,7 @@ export interface EtcdLogOptions {
   onFailure: (code: 'disk-full' | 'internal', message: string) => void
   /** Told once when the state cannot be brought up to date by the log, and has to come from another node. */
   onRestoreNeeded: (reason: string) => void
-  /** Told when the cluster begins or ends to take changes. */
+  /** Called when the cluster becomes writable or read-only. */
   onWritable: (writable: boolean, reason: Text | null) => void
   /** Told why etcd ended by itself; it starts again. */
   onEtcdEnd?: (why: string) => void
