@@ -22,8 +22,6 @@ test('a program that calls too much waits where it has to, and its calls succeed
   expect((await ada.api.auth.me.query()).name).toBe(ada.name)
   const metrics = await node.metrics()
   expect(metrics).toMatch(/^holdfast_budget_exceeded_total\{budget="calls"\} [1-9]/m)
-  for (const retired of ['lineHour', 'lineMessages', 'lineUrgent', 'linePast'])
-    expect(metrics).toContain(`holdfast_budget_exceeded_total{budget="${retired}"} 0\n`)
   expect(node.log).toMatch(/rate limit or quota exceeded/)
 })
 

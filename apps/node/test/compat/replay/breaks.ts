@@ -10,4 +10,16 @@ export interface Break {
   now: Record<string, Json>
 }
 
-export const breaks: Break[] = []
+export const breaks: Break[] = [
+  {
+    scenario: 'programs',
+    case: 'metric series',
+    changelog: 'Watch `lineCalls` and `allLineHour` instead.',
+    now: Object.fromEntries(
+      ['lineHour', 'lineMessages', 'lineUrgent', 'linePast'].map((name) => [
+        `0.output.1.holdfast_budget_exceeded_total{budget=${name}}`,
+        '<absent>',
+      ]),
+    ),
+  },
+]

@@ -18,9 +18,6 @@ export interface PrometheusInput {
   exceeded: Readonly<Record<string, number>>
 }
 
-/** These quotas do not exist, but the manual promises their series, which are always 0. */
-const retiredBudgets = { lineHour: 0, lineMessages: 0, lineUrgent: 0, linePast: 0 }
-
 /** The node's numbers in Prometheus' text exposition format 0.0.4. */
 export function prometheusText(input: PrometheusInput): string {
   const { metrics, parts, sample, log, alerts, pace, exceeded, jobs } = input
@@ -56,7 +53,7 @@ export function prometheusText(input: PrometheusInput): string {
       'counter',
       'Requests rejected or delayed by a rate limit or quota.',
     ),
-    ...Object.entries({ ...exceeded, ...retiredBudgets }).map(
+    ...Object.entries(exceeded).map(
       ([budget, count]) => `holdfast_budget_exceeded_total{budget="${budget}"} ${count}\n`,
     ),
     head('holdfast_alarms_dropped_total', 'counter', 'Input on device ports that was dropped or refused.'),
