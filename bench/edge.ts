@@ -63,11 +63,11 @@ const edgeData: HoldfastData = { directory, adminPassword: '' }
 
 /** Both nodes, from the first start of the edge node on. */
 async function measureLine() {
-  await using home = await startHoldfast(data)
-  const [there, here] = await populate(home, [2, 3])
-  await using line = await CutLine.open(() => home.port)
+  await using core = await startHoldfast(data)
+  const [there, here] = await populate(core, [2, 3])
+  await using line = await CutLine.open(() => core.port)
 
-  const invited = await home.admin.mutate<{ code: string }>('edges.invite', { name: 'edge' })
+  const invited = await core.admin.mutate<{ code: string }>('edges.invite', { name: 'edge' })
   const members = [{ address: '127.0.0.1', httpsPort: line.port }]
   const codeFile = join(workspace.root, 'code')
   writeFileSync(codeFile, encodeEdgeCode({ ...decodeEdgeCode(invited.code), members }), { mode: 0o600 })
@@ -129,7 +129,7 @@ async function measureLine() {
   }
 
   const messageBytes = await bytesOfMessage(0)
-  const reader = await connect(1, home.port, true)
+  const reader = await connect(1, core.port, true)
   const markedBytes = await bytesOfMessage(marksMs)
   reader.close()
   const resumeBytes = await bytesOf(async () => {
@@ -144,12 +144,12 @@ async function measureLine() {
     await until(() => stored() + waiting() === written)
   }
   const load = {
-    endpoint: { protocol: 'holdfast', port: home.port } as const,
+    endpoint: { protocol: 'holdfast', port: core.port } as const,
     rooms: [here!],
     window: 1,
     bodyBytes: 200,
   }
-  const beside = runMeasured({ ...load, warmUpMs: 1_000, measureMs: 10_000 }, home.pid)
+  const beside = runMeasured({ ...load, warmUpMs: 1_000, measureMs: 10_000 }, core.pid)
   const full = waiting()
   line.repair()
   await until(() => waiting() < full)

@@ -104,12 +104,12 @@ async function measureHoldfast(gateways: number, members: number, rate: typeof c
   using place = new Workspace()
   const data = initHoldfast(place.root)
   const filled = fillChannel(data.directory, members)
-  await using home = await startHoldfast(data)
+  await using core = await startHoldfast(data)
   await using stack = new AsyncDisposableStack()
-  const pids = [home.pid]
+  const pids = [core.pid]
   const ports: number[] = []
   if (gateways > 0) {
-    const { code } = await home.admin.mutate<{ code: string }>('grants.create', {
+    const { code } = await core.admin.mutate<{ code: string }>('grants.create', {
       call: { action: 'edges.invite', input: { name: 'gateway', isNumbered: true } },
       uses: gateways,
     })
@@ -126,7 +126,7 @@ async function measureHoldfast(gateways: number, members: number, rate: typeof c
       ports.push(port)
     }
   }
-  const endpoints = (gateways > 0 ? ports : [home.port]).map((port) => ({
+  const endpoints = (gateways > 0 ? ports : [core.port]).map((port) => ({
     protocol: 'holdfast' as const,
     port,
   }))

@@ -59,7 +59,7 @@ const settingsOf = (name: string): Record<string, string> => {
   return { ...Object.fromEntries(moved), ...(name === 'ui' && { HOLDFAST_UI_DIR: ui }) }
 }
 
-let home: TestNode
+let core: TestNode
 let owner: Person
 let haproxy: ChildProcess
 let port = 0
@@ -106,9 +106,9 @@ beforeAll(async () => {
     services.set(name, new Daemon(dataDir, ['--port', String(await freePort())], { env: settingsOf(name) }))
   const names = { facility: 'Test', nodeName: 'node1', admin: ownerName, password: testPassword }
   await initialize({ dataDir, ...names }, { env: settingsOf('log') })
-  home = await startNode({ dataDir, setUp: false, env: settingsOf('log') })
+  core = await startNode({ dataDir, setUp: false, env: settingsOf('log') })
   await Promise.all([...services.values()].map((daemon) => daemon.started()))
-  owner = await home.signIn(ownerName)
+  owner = await core.signIn(ownerName)
   const { code } = await owner.api.grants.create.mutate({
     call: { action: 'edges.invite', input: { name: 'gateway', isNumbered: true } },
     uses: 10,
@@ -128,18 +128,18 @@ beforeAll(async () => {
 afterAll(async () => {
   haproxy?.kill('SIGKILL')
   for (const { daemon } of gateways.values()) await daemon?.end('SIGKILL')
-  await home?.[Symbol.asyncDispose]()
+  await core?.[Symbol.asyncDispose]()
   for (const daemon of services.values()) await daemon.end('SIGKILL')
   rmSync(root, { recursive: true, force: true })
 })
 
 /** The facility as clients see it: HAProxy, and nothing behind it. */
-const outside = () => ({ port, ca: home.ca }) as TestNode
+const outside = () => ({ port, ca: core.ca }) as TestNode
 let callers = 0
 /** Each has an address of its own. */
 function caller() {
   callers += 1
-  return httpsCaller({ port: () => port, ca: () => home.ca, localAddress: `127.1.9.${callers}` })
+  return httpsCaller({ port: () => port, ca: () => core.ca, localAddress: `127.1.9.${callers}` })
 }
 const apiOf = (token?: string) =>
   createApi({
@@ -193,7 +193,7 @@ test('regression: a batch is answered by its service, and refused as a whole whe
 })
 
 test('regression: gateways have the public names of their node, and passkeys work there', async () => {
-  const socket = connectTls({ port, host: '127.0.0.1', servername: publicName, ca: home.ca })
+  const socket = connectTls({ port, host: '127.0.0.1', servername: publicName, ca: core.ca })
   await once(socket, 'secureConnect')
   socket.destroy()
   expect(await apiOf().factors.passkeyRequest.mutate({ host: publicName })).toMatchObject({
@@ -225,7 +225,7 @@ test('regression: who is locked out by one process is shown so by another, until
 test('regression: the overview counts what the other processes and the gateways do', async () => {
   const status = () => owner.api.overview.status.query()
   expect((await status()).auditEvents).toBeGreaterThan(0)
-  const clients = [home.url, `https://127.0.0.1:${port}`].map((url) => home.sdk(owner, { urls: [url] }))
+  const clients = [core.url, `https://127.0.0.1:${port}`].map((url) => core.sdk(owner, { urls: [url] }))
   await eventually('both are counted', async () => (await status()).sample.connections === 2)
   for (const client of clients) client.close()
 })
@@ -237,8 +237,8 @@ test('a service whose process ends is missed, its clients are told so, and it an
   const { id: channel } = await owner.api.channels.direct.mutate({ person: ownerName })
   const away = 'the messaging service is not running'
   await expect(owner.api.messages.page.query({ channel })).rejects.toThrow(away)
-  await expect(home.sdk(owner, { firstAttempts: 3 }).live()).rejects.toThrow(away)
-  const again = new Daemon(home.dataDir, ['--port', String(await freePort())], {
+  await expect(core.sdk(owner, { firstAttempts: 3 }).live()).rejects.toThrow(away)
+  const again = new Daemon(core.dataDir, ['--port', String(await freePort())], {
     env: settingsOf('messaging'),
   })
   services.set('messaging', again)
@@ -261,7 +261,7 @@ test('while messages are sent, one gateway is drained and the other killed: none
   const clients = people.map((person) =>
     connectNode({
       urls: [`https://127.0.0.1:${port}`],
-      ca: home.ca,
+      ca: core.ca,
       token: person.token,
       backoff: { baseMs: 50, maxMs: 500 },
     }),
@@ -311,15 +311,15 @@ test('while the process with the log restarts, gateways take nothing, clients ke
   const anna = await signIn('anna')
   const { id: channel } = await owner.api.channels.direct.mutate({ person: 'anna' })
   const client = connectNode({
-    ...{ urls: [`https://127.0.0.1:${port}`], ca: home.ca, token: anna.token },
+    ...{ urls: [`https://127.0.0.1:${port}`], ca: core.ca, token: anna.token },
     backoff: { baseMs: 50, maxMs: 500 },
   })
   await client.send(channel, 'before')
-  await home.stop()
+  await core.stop()
   const kept = client.send(channel, 'meanwhile')
   // The balancer may have another one for it.
   await eventually('its gateway lets the client go', async () => client.state === 'waiting')
-  await home.startAgain()
+  await core.startAgain()
   expect(await kept).toMatchObject({ seq: 2 })
   onTestFailed(() => {
     for (const [name, { hasEnded, log }] of services)

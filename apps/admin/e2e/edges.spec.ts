@@ -134,9 +134,9 @@ test("an owner sees who can sign in at a site, and has a member's pages there du
 test('regression: at a site whose line is cut the messages open again, and what is written waits or comes back with the reason', {
   tag: '@cold',
 }, async ({ page, context }) => {
-  await using home = await startNode()
-  const ana = await addPerson(home)
-  const { quay, code } = await asOwner(home, async (call) => ({
+  await using coreNode = await startNode()
+  const ana = await addPerson(coreNode)
+  const { quay, code } = await asOwner(coreNode, async (call) => ({
     quay: await call<{ id: string }>('channels.create', { name: 'quay', kind: 'group', members: [ana.id] }),
     ...(await call<{ code: string }>('edges.invite', { name: 'pier' })),
   }))
@@ -149,7 +149,7 @@ test('regression: at a site whose line is cut the messages open again, and what 
   await expect(page.getByRole('menu')).toContainText('· pier')
   await page.keyboard.press('Escape')
   await page.getByRole('button', { name: 'quay' }).click()
-  await home.stop()
+  await coreNode.stop()
   await expect(page.getByText('Link to the core is down').first()).toBeVisible()
   // A file is given up after a minute of tries; with this answer at once.
   await page.route(
@@ -160,11 +160,11 @@ test('regression: at a site whose line is cut the messages open again, and what 
   const file = { name: 'crane.dat', mimeType: 'application/octet-stream', buffer: Buffer.from('log') }
   await page.locator('input[type=file][multiple]').setInputFiles(file)
   await expect(page.getByRole('button', { name: 'Try again' })).toBeVisible()
-  await home.start()
+  await coreNode.start()
   await expect(page.getByRole('button', { name: 'Try again' })).toHaveCount(0)
   await page.getByRole('button', { name: 'Send', exact: true }).click()
   await expect(page.locator('article')).toContainText('crane.dat')
-  await home.stop()
+  await coreNode.stop()
   await expect(page.getByText('Link to the core is down').first()).toBeVisible()
   await page.reload()
   await page.getByRole('textbox', { name: /^Message / }).fill('the crane is down')
@@ -176,8 +176,8 @@ test('regression: at a site whose line is cut the messages open again, and what 
   await expect(page.getByRole('row', { name: new RegExp(ana.name) })).toBeVisible()
   await page.goto(`${pier.url}/messages`)
   await pier.stop()
-  await home.start()
-  await asOwner(home, (call) => call('channels.removeMembers', { id: quay.id, members: [ana.id] }))
+  await coreNode.start()
+  await asOwner(coreNode, (call) => call('channels.removeMembers', { id: quay.id, members: [ana.id] }))
   await pier.start()
   await page.getByRole('button', { name: 'Review', exact: true }).click()
   const dialog = page.getByRole('dialog')
@@ -227,9 +227,9 @@ test('a photo sent during an outage opens at the site at once, and reaches the c
   context,
   contexts,
 }) => {
-  await using home = await startNode()
-  const [ana, ben] = [await addPerson(home), await addPerson(home)]
-  const { code } = await asOwner(home, async (call) => {
+  await using coreNode = await startNode()
+  const [ana, ben] = [await addPerson(coreNode), await addPerson(coreNode)]
+  const { code } = await asOwner(coreNode, async (call) => {
     await call('channels.create', { name: 'quay', kind: 'group', members: [ana.id, ben.id] })
     return call<{ code: string }>('edges.invite', { name: 'pier' })
   })
@@ -244,7 +244,7 @@ test('a photo sent during an outage opens at the site at once, and reaches the c
     await each.goto(`${pier.url}/messages`)
     await each.getByRole('button', { name: 'quay' }).click()
   }
-  await home.stop()
+  await coreNode.stop()
   await expect(page.getByText('Link to the core is down').first()).toBeVisible()
   const file = { name: 'leak.png', mimeType: 'image/png', buffer: sampleImage }
   await page.locator('input[type=file][multiple]').setInputFiles(file)
@@ -254,6 +254,6 @@ test('a photo sent during an outage opens at the site at once, and reaches the c
   await expect.poll(() => reader.locator('[data-queued] img').evaluate(isDecoded)).toBe(true)
   await reader.getByRole('button', { name: 'Show leak.png' }).click()
   await expect.poll(() => reader.getByRole('dialog').locator('img').last().evaluate(isDecoded)).toBe(true)
-  await home.start()
+  await coreNode.start()
   await expect(page.locator('article').getByRole('button', { name: 'Show leak.png' })).toBeVisible()
 })

@@ -153,17 +153,17 @@ test('a passkey signs in at every name of the facility, also as the only way, an
 })
 
 test('regression: a passkey of home signs in at an edge node and through a relay @full', async ({ page }) => {
-  await using home = await startNode()
+  await using core = await startNode()
   await keepPasskeys(page)
-  await page.goto(`https://${site}:${home.port}/login?next=/account`)
-  await enterPassword(page, await addPerson(home))
+  await page.goto(`https://${site}:${core.port}/login?next=/account`)
+  await enterPassword(page, await addPerson(core))
   await page.getByRole('button', { name: 'Add a passkey' }).click()
   await page.getByRole('button', { name: 'Create passkey' }).click()
   await expect(page.getByText(`You can use it to sign in at ${site}.`)).toBeVisible()
 
   for (const invited of [{ name: 'pier' }, { name: 'gate', isRelay: true }]) {
     const { name } = invited
-    const { code } = await asOwner(home, (call) => call<{ code: string }>('edges.invite', invited))
+    const { code } = await asOwner(core, (call) => call<{ code: string }>('edges.invite', invited))
     const dataDir = test.info().outputPath(name)
     await runHoldfast(['edge', 'join', code, '--data', dataDir, '--node', name])
     await using node = await startNode({ dataDir, isSetUp: false })

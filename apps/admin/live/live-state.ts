@@ -5,7 +5,7 @@
 import type { Gap } from '@holdfast/api/client'
 import { hasEnded, isSameMessage } from '@holdfast/api/client/queued'
 import { mentionsAfter, mergedMentions } from '@holdfast/api/client/unread-mentions'
-import type { ChannelState, Entry, HomeLine, ServerFrame } from '@holdfast/api/contract/frames'
+import type { ChannelState, CoreLinkState, Entry, ServerFrame } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import type { QuietHours } from '@holdfast/api/contract/preferences'
 import { isChange } from '@holdfast/api/contract/protocol'
@@ -45,7 +45,7 @@ export interface LiveState {
   /** Operations that are queued at this site, in order, by channel. */
   waiting: ReadonlyMap<string, readonly WaitingMessage[]>
   /** At an edge node: its line to the facility. */
-  home: HomeLine | null
+  coreLink: CoreLinkState | null
   /** By channel, by person; only what came live, on top of what a query said. */
   marks: ReadonlyMap<string, ReadonlyMap<string, Mark>>
   /** By channel, by person: until when the sign counts, by this computer's clock. */
@@ -64,7 +64,7 @@ export const initialState = (now: number, sends: Sends = new Map()): LiveState =
   conversations: new Map(),
   sends,
   waiting: new Map(),
-  home: null,
+  coreLink: null,
   marks: new Map(),
   typing: new Map(),
   lost: [],
@@ -156,7 +156,7 @@ export function onLink(
   const since = link === state.link.state || hasFailed ? state.link.since : now
   const next = { ...state, link: { state: link, since, reason } }
   // The node that answers next says again what waits there.
-  return link === 'waiting' ? { ...next, waiting: new Map(), home: null } : next
+  return link === 'waiting' ? { ...next, waiting: new Map(), coreLink: null } : next
 }
 
 /** @param now puts a channel that the user has just joined at the top of the list */
@@ -195,7 +195,10 @@ function withEntry(channel: ChannelState, entry: Entry, user: LiveState['me']): 
   }
 }
 
-export const onHome = (state: LiveState, home: HomeLine | null): LiveState => ({ ...state, home })
+export const onCoreLink = (state: LiveState, coreLink: CoreLinkState | null): LiveState => ({
+  ...state,
+  coreLink,
+})
 
 export function onPending(state: LiveState, entry: WaitingMessage): LiveState {
   const { channel, id, from } = entry

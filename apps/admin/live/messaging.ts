@@ -39,8 +39,8 @@ import {
   onBranch,
   onChannel,
   onChannels,
+  onCoreLink,
   onEntry,
-  onHome,
   onLink,
   onMarks,
   onPending,
@@ -150,9 +150,9 @@ export class Messaging {
         this.#update((state) => onBranch(state, undone))
       }),
       client.on('pending', (entry) => this.#update((state) => onPending(state, entry))),
-      client.on('notice', ({ level, code, message, text, home }) => {
+      client.on('notice', ({ level, code, message, text, home: coreLink }) => {
         if (code === 'quorum') noteReadOnly(level === 'info' ? null : (text ?? message))
-        if (home !== undefined) this.#update((state) => onHome(state, home))
+        if (coreLink !== undefined) this.#update((state) => onCoreLink(state, coreLink))
       }),
       client.on('state', ({ state, error }) => {
         const reason =
@@ -176,7 +176,7 @@ export class Messaging {
 
   /** Replaces the stored or earlier channels without waiting for the sync, so that the open conversation loads beside it. */
   #takeChannels(): void {
-    const { person, channels, home } = this.#client
+    const { person, channels, home: coreLink } = this.#client
     if (person === null) return
     const [open = ''] = this.recentlyOpened
     this.#update((now) => onChannels(withoutStored(now, this.#showsStored, open), person, channels.values()))
@@ -184,7 +184,7 @@ export class Messaging {
     if (this.#state.conversations.get(open)?.isOffline)
       // Without a window, the view loads it again and reports the error.
       this.open(open).catch(() => this.#update((now) => dropConversation(now, open)))
-    this.#update((now) => onHome(now, home))
+    this.#update((now) => onCoreLink(now, coreLink))
   }
 
   stop(): void {

@@ -144,8 +144,8 @@ function Connection({
         wasDisconnected = state === 'waiting' || (wasDisconnected && state !== 'live')
       }),
       // Files go home first. The line may also have come back while there was no connection.
-      client.on('notice', ({ home }) => {
-        if (home?.isConnected) onLinkUp()
+      client.on('notice', ({ home: coreLink }) => {
+        if (coreLink?.isConnected) onLinkUp()
       }),
       client.on('state', ({ state }) => {
         if (state === 'live' && client.home?.isConnected) onLinkUp()

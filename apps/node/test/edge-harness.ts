@@ -28,7 +28,7 @@ export interface EdgeOptions extends Pick<NodeOptions, 'env' | 'flags' | 'progra
 
 /** Invites an edge node at home, has it join over a line that can be cut, and starts it. */
 export async function startEdge(
-  home: TestNode,
+  coreNode: TestNode,
   {
     name = 'pier',
     channels = null,
@@ -39,9 +39,9 @@ export async function startEdge(
     ...options
   }: EdgeOptions = {},
 ): Promise<TestEdge> {
-  const line = await CutLine.open(() => home.port)
+  const line = await CutLine.open(() => coreNode.port)
   const dataDir = options.dataDir ?? mkdtempSync(join(tmpdir(), 'holdfast-edge-'))
-  const { id, code } = await home.owner.api.edges.invite.mutate({ name, channels, groups, isRelay })
+  const { id, code } = await coreNode.owner.api.edges.invite.mutate({ name, channels, groups, isRelay })
   const known = { ...decodeEdgeCode(code), members: [{ address: '127.0.0.1', httpsPort: line.port }] }
   const running = options.program && { program: options.program }
   const joined = await holdfast(
@@ -117,18 +117,18 @@ export async function bodiesAt(node: TestNode, person: Person, channel: string):
 }
 
 /** What holds after every fault: both sides have the same in the same order, and the audit log verifies when asked at either. */
-export async function expectMerged(home: TestNode, edge: TestEdge, channel: string): Promise<void> {
+export async function expectMerged(coreNode: TestNode, edge: TestEdge, channel: string): Promise<void> {
   const { node } = edge
   await linkIsUp(edge)
   const there = await eventually('the owner signs in at the site', () =>
     node.signIn(ownerName).catch(() => null),
   )
-  const stored = await bodiesAt(home, there, channel)
+  const stored = await bodiesAt(coreNode, there, channel)
   await eventually(
     'the edge has the same',
     async () => String(await bodiesAt(node, there, channel)) === String(stored),
   )
-  for (const api of [home.api(there.token), there.api])
+  for (const api of [coreNode.api(there.token), there.api])
     expect(await api.audit.verify.mutate()).toMatchObject({ ok: true })
 }
 

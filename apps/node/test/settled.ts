@@ -40,8 +40,8 @@ export async function settledThrough(api: Api, all: readonly TestNode[]): Promis
           seen = view
           return false
         }
-        const { home, logIndex, searchLag, auditEvents } = view.status
-        seen = JSON.stringify({ home, logIndex, searchLag, auditEvents })
+        const { home: coreNode, logIndex, searchLag, auditEvents } = view.status
+        seen = JSON.stringify({ home: coreNode, logIndex, searchLag, auditEvents })
         return (await isSo(view.status, node)) && view.status
       }
       statuses.push(
@@ -55,18 +55,22 @@ export async function settledThrough(api: Api, all: readonly TestNode[]): Promis
 
   const statuses = await atEachNode(
     'an empty spool and queue',
-    async ({ home }, node) =>
-      (await spooledAlarms(node)) === 0 && (home === undefined || (home.isConnected && home.waiting === 0)),
+    async ({ home: coreNode }, node) =>
+      (await spooledAlarms(node)) === 0 &&
+      (coreNode === undefined || (coreNode.isConnected && coreNode.waiting === 0)),
   )
   // The core may have stored more since its status was read.
   const core = await eventually("the core's status", () => api.overview.status.query().catch(() => null))
   const newest = Math.max(core.logIndex, ...statuses.map(({ logIndex }) => logIndex))
   // An edge node learns the core's log index only together with a change that concerns it.
-  if (statuses.some(({ home }) => home)) await api.profiles.update.mutate({ status: null })
-  await atEachNode('replication and indexing', ({ home, logIndex, searchLag, auditEvents }, node) => {
-    if (home) return logIndex > newest && searchLag === 0
-    return logIndex >= newest && searchLag === 0 && auditedEvents(node) >= auditEvents
-  })
+  if (statuses.some(({ home: coreNode }) => coreNode)) await api.profiles.update.mutate({ status: null })
+  await atEachNode(
+    'replication and indexing',
+    ({ home: coreNode, logIndex, searchLag, auditEvents }, node) => {
+      if (coreNode) return logIndex > newest && searchLag === 0
+      return logIndex >= newest && searchLag === 0 && auditedEvents(node) >= auditEvents
+    },
+  )
 }
 
 async function nameOf(node: TestNode): Promise<string> {

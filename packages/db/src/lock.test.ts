@@ -39,56 +39,56 @@ function refusal(folder: string): LockedError {
 
 describe('acquireLock', () => {
   it('refuses a second process, names the first, and is free after kill -9', async () => {
-    using home = temporaryFolder()
-    const { child, says } = await start(home.path)
+    using dataFolder = temporaryFolder()
+    const { child, says } = await start(dataFolder.path)
     expect(says).toBe('held')
     try {
-      const error = refusal(home.path)
+      const error = refusal(dataFolder.path)
       expect(error.holderPid).toBe(child.pid)
       expect(error.message).toContain(
-        `${home.path} is in use by another Holdfast instance, process ${child.pid} on `,
+        `${dataFolder.path} is in use by another Holdfast instance, process ${child.pid} on `,
       )
       expect(error.message).toContain('stop it first')
       expect(error.message).not.toContain('\n')
-      const second = await start(home.path)
+      const second = await start(dataFolder.path)
       expect(second.says).toContain(`LockedError: ${error.message}`)
     } finally {
       await kill(child)
     }
-    const lock = acquireLock(home.path)
-    expect(lock.folder).toBe(home.path)
+    const lock = acquireLock(dataFolder.path)
+    expect(lock.folder).toBe(dataFolder.path)
     lock.release()
   })
 
   it('holds within one process too, until it is released', () => {
-    using home = temporaryFolder()
+    using dataFolder = temporaryFolder()
     {
-      using _lock = acquireLock(home.path)
-      expect(refusal(home.path).holderPid).toBe(process.pid)
-      expect(refusal(home.path).holderPid).toBe(process.pid)
+      using _lock = acquireLock(dataFolder.path)
+      expect(refusal(dataFolder.path).holderPid).toBe(process.pid)
+      expect(refusal(dataFolder.path).holderPid).toBe(process.pid)
     }
-    const lock = acquireLock(home.path)
+    const lock = acquireLock(dataFolder.path)
     lock.release()
     lock.release()
-    expect(readdirSync(home.path)).toEqual(['holdfast.lock'])
+    expect(readdirSync(dataFolder.path)).toEqual(['holdfast.lock'])
   })
 
   it('decides by the lock and not by the note', () => {
-    using home = temporaryFolder()
+    using dataFolder = temporaryFolder()
     writeFileSync(
-      join(home.path, 'holdfast.pid'),
+      join(dataFolder.path, 'holdfast.pid'),
       JSON.stringify({ pid: process.ppid, since: 'x', host: 'y' }),
     )
-    using _lock = acquireLock(home.path)
-    rmSync(join(home.path, 'holdfast.pid'))
-    expect(refusal(home.path).message).toContain('an unidentified process')
-    writeFileSync(join(home.path, 'holdfast.pid'), '{"pid": "7"}')
-    expect(refusal(home.path).holderPid).toBeNull()
+    using _lock = acquireLock(dataFolder.path)
+    rmSync(join(dataFolder.path, 'holdfast.pid'))
+    expect(refusal(dataFolder.path).message).toContain('an unidentified process')
+    writeFileSync(join(dataFolder.path, 'holdfast.pid'), '{"pid": "7"}')
+    expect(refusal(dataFolder.path).holderPid).toBeNull()
   })
 
   it('lets exactly one of many that start at once have it', async () => {
-    using home = temporaryFolder()
-    const all = await Promise.all(Array.from({ length: 4 }, () => start(home.path)))
+    using dataFolder = temporaryFolder()
+    const all = await Promise.all(Array.from({ length: 4 }, () => start(dataFolder.path)))
     try {
       expect(all.filter(({ says }) => says === 'held')).toHaveLength(1)
       expect(all.filter(({ says }) => says.startsWith('LockedError'))).toHaveLength(3)
@@ -98,8 +98,8 @@ describe('acquireLock', () => {
   })
 
   it('says that the folder is missing', () => {
-    using home = temporaryFolder()
-    const folder = join(home.path, 'missing')
+    using dataFolder = temporaryFolder()
+    const folder = join(dataFolder.path, 'missing')
     expect(() => acquireLock(folder)).toThrow(OpenError)
     expect(() => acquireLock(folder)).toThrow(`${folder} cannot be locked`)
     expect(existsSync(folder)).toBe(false)

@@ -42,10 +42,10 @@ interface Holder {
  * @throws OpenError when the folder is missing or not writable
  */
 export function acquireLock(folder: string): FolderLock {
-  const home = resolve(folder)
-  const file = join(home, lockName)
-  const note = join(home, noteName)
-  const db = lockFile(home, file, note)
+  const dataFolder = resolve(folder)
+  const file = join(dataFolder, lockName)
+  const note = join(dataFolder, noteName)
+  const db = lockFile(dataFolder, file, note)
   try {
     const holder: Holder = { pid: process.pid, since: new Date().toISOString(), host: hostname() }
     writeFileSync(note, `${JSON.stringify(holder)}\n`, { mode: 0o600 })
@@ -60,10 +60,10 @@ export function acquireLock(folder: string): FolderLock {
     rmSync(note, { force: true })
     db.close()
   }
-  return { folder: home, release, [Symbol.dispose]: release }
+  return { folder: dataFolder, release, [Symbol.dispose]: release }
 }
 
-function lockFile(home: string, file: string, note: string): Database.Database {
+function lockFile(dataFolder: string, file: string, note: string): Database.Database {
   let db: Database.Database | undefined
   try {
     createPrivately(file)
@@ -74,20 +74,22 @@ function lockFile(home: string, file: string, note: string): Database.Database {
     return db
   } catch (error) {
     db?.close()
-    if (errorCode(error).startsWith('SQLITE_BUSY')) throw held(home, file, note)
+    if (errorCode(error).startsWith('SQLITE_BUSY')) throw held(dataFolder, file, note)
     const fix = `check that the folder exists and that the user that runs Holdfast can write to it`
-    throw new OpenError(file, `${home} cannot be locked (${errorMessage(error)}): ${fix}`, { cause: error })
+    throw new OpenError(file, `${dataFolder} cannot be locked (${errorMessage(error)}): ${fix}`, {
+      cause: error,
+    })
   }
 }
 
-function held(home: string, file: string, note: string): LockedError {
+function held(dataFolder: string, file: string, note: string): LockedError {
   const holder = readHolder(note)
   const who = holder
     ? `process ${holder.pid} on ${holder.host} (since ${holder.since})`
     : 'an unidentified process'
   return new LockedError(
     file,
-    `${home} is in use by another Holdfast instance, ${who}: stop it first, or choose another folder with --data`,
+    `${dataFolder} is in use by another Holdfast instance, ${who}: stop it first, or choose another folder with --data`,
     holder?.pid ?? null,
   )
 }

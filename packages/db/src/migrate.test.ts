@@ -18,10 +18,10 @@ function writeMigration(folder: string, name: string, sql: string): void {
 }
 
 /** A database and a folder with one migration, which the database has. */
-function older(home: string): { db: Database.Database; folder: string; file: string } {
-  const folder = join(home, 'migrations')
+function older(dataFolder: string): { db: Database.Database; folder: string; file: string } {
+  const folder = join(dataFolder, 'migrations')
   writeMigration(folder, '0001_init', first)
-  const file = join(home, 'cluster.db')
+  const file = join(dataFolder, 'cluster.db')
   const db = openDatabase(file, { role: 'writer' })
   expect(migrate(db, folder)).toEqual(['0001_init'])
   return { db, folder, file }
@@ -53,8 +53,8 @@ describe('migrate', () => {
     ['cluster.db', clusterMigrations],
     ['node.db', nodeMigrations],
   ])('brings a new %s to the newest schema, and leaves a current one alone', (name, folder) => {
-    using home = temporaryFolder()
-    const db = openDatabase(join(home.path, name), { role: 'writer' })
+    using dataFolder = temporaryFolder()
+    const db = openDatabase(join(dataFolder.path, name), { role: 'writer' })
     const names = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory())
     expect(migrate(db, folder)).toEqual(names.map((entry) => entry.name).sort())
     const before = contents(db)
@@ -66,8 +66,8 @@ describe('migrate', () => {
   })
 
   it('works on a current database that is open for reading only', () => {
-    using home = temporaryFolder()
-    const { db, folder, file } = older(home.path)
+    using dataFolder = temporaryFolder()
+    const { db, folder, file } = older(dataFolder.path)
     const reader = openDatabase(file, { role: 'reader', readonly: true })
     expect(migrate(reader, folder)).toEqual([])
     reader.close()
@@ -75,8 +75,8 @@ describe('migrate', () => {
   })
 
   it('adds what an older database lacks and keeps its rows', () => {
-    using home = temporaryFolder()
-    const { db, folder } = older(home.path)
+    using dataFolder = temporaryFolder()
+    const { db, folder } = older(dataFolder.path)
     db.prepare(`INSERT INTO a VALUES (1, 'kept')`).run()
     writeMigration(folder, '0002_b', second)
     writeMigration(
@@ -94,8 +94,8 @@ describe('migrate', () => {
   })
 
   it('rebuilds a table that others refer to, without the references cascading', () => {
-    using home = temporaryFolder()
-    const { db, folder } = older(home.path)
+    using dataFolder = temporaryFolder()
+    const { db, folder } = older(dataFolder.path)
     writeMigration(
       folder,
       '0002_b',
@@ -112,8 +112,8 @@ describe('migrate', () => {
   })
 
   it('names a file with damaged pages, and what to do', () => {
-    using home = temporaryFolder()
-    const { db, folder, file } = older(home.path)
+    using dataFolder = temporaryFolder()
+    const { db, folder, file } = older(dataFolder.path)
     db.close()
     const bytes = readFileSync(file)
     const pageBytes = bytes.readUInt16BE(16)
@@ -128,9 +128,9 @@ describe('migrate', () => {
   })
 
   it('refuses a database of a newer version', () => {
-    using home = temporaryFolder()
-    const { db, folder } = older(home.path)
-    const newer = join(home.path, 'newer')
+    using dataFolder = temporaryFolder()
+    const { db, folder } = older(dataFolder.path)
+    const newer = join(dataFolder.path, 'newer')
     cpSync(folder, newer, { recursive: true })
     writeMigration(newer, '0007_x', second)
     migrate(db, newer)
@@ -145,8 +145,8 @@ describe('migrate', () => {
   })
 
   it('refuses a migration that was edited after it was applied', () => {
-    using home = temporaryFolder()
-    const { db, folder } = older(home.path)
+    using dataFolder = temporaryFolder()
+    const { db, folder } = older(dataFolder.path)
     const before = contents(db)
     writeMigration(folder, '0001_init', `${first} -- edited`)
     writeMigration(folder, '0002_b', second)
@@ -156,8 +156,8 @@ describe('migrate', () => {
   })
 
   it('refuses a migration that Prisma began and did not finish', () => {
-    using home = temporaryFolder()
-    const { db, folder } = older(home.path)
+    using dataFolder = temporaryFolder()
+    const { db, folder } = older(dataFolder.path)
     writeMigration(folder, '0002_b', second)
     db.prepare(
       `INSERT INTO _prisma_migrations (id, checksum, migration_name) VALUES ('x', 'y', '0002_b')`,
@@ -169,16 +169,16 @@ describe('migrate', () => {
   })
 
   it('refuses a migration that would go in before one that is applied', () => {
-    using home = temporaryFolder()
-    const { db, folder } = older(home.path)
+    using dataFolder = temporaryFolder()
+    const { db, folder } = older(dataFolder.path)
     writeMigration(folder, '0000_early', second)
     expect(refusal(db, folder)).toMatchObject({ fault: 'out-of-order', migration: '0000_early' })
     db.close()
   })
 
   it('leaves everything as it was when a statement fails', () => {
-    using home = temporaryFolder()
-    const { db, folder } = older(home.path)
+    using dataFolder = temporaryFolder()
+    const { db, folder } = older(dataFolder.path)
     const before = contents(db)
     writeMigration(folder, '0002_b', second)
     writeMigration(folder, '0003_bad', `INSERT INTO a VALUES (1, 'x'); CREATE TABLE a (id);`)
@@ -192,8 +192,8 @@ describe('migrate', () => {
   })
 
   it('refuses a result with broken references', () => {
-    using home = temporaryFolder()
-    const { db, folder } = older(home.path)
+    using dataFolder = temporaryFolder()
+    const { db, folder } = older(dataFolder.path)
     const before = contents(db)
     writeMigration(folder, '0002_b', `${second} INSERT INTO b VALUES (1, 99), (2, 98);`)
     const error = refusal(db, folder)
@@ -204,14 +204,14 @@ describe('migrate', () => {
   })
 
   it('survives a kill between two statements: nothing of the migration is there, and the next start applies it', () => {
-    using home = temporaryFolder()
-    const { db, folder, file } = older(home.path)
+    using dataFolder = temporaryFolder()
+    const { db, folder, file } = older(dataFolder.path)
     const before = contents(db)
     db.close()
     const rows = 'WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 20000)'
     const fill = `CREATE TABLE big (id INTEGER PRIMARY KEY, text TEXT NOT NULL);
       INSERT INTO big ${rows} SELECT i, hex(randomblob(50)) FROM n;`
-    const deadly = join(home.path, 'deadly')
+    const deadly = join(dataFolder.path, 'deadly')
     cpSync(folder, deadly, { recursive: true })
     writeMigration(deadly, '0002_big', `${fill} INSERT INTO a VALUES (die(), 'never');`)
     const program = join(import.meta.dirname, 'die-in-migration-fixture.ts')
@@ -230,8 +230,8 @@ describe('migrate', () => {
   })
 
   it('says that another program has the database', () => {
-    using home = temporaryFolder()
-    const { db, folder, file } = older(home.path)
+    using dataFolder = temporaryFolder()
+    const { db, folder, file } = older(dataFolder.path)
     const other = openDatabase(file, { role: 'writer' })
     other.exec('BEGIN IMMEDIATE')
     writeMigration(folder, '0002_b', second)
@@ -244,9 +244,9 @@ describe('migrate', () => {
   })
 
   it('says that its migrations are missing', () => {
-    using home = temporaryFolder()
-    const db = openDatabase(join(home.path, 'cluster.db'), { role: 'writer' })
-    const folder = join(home.path, 'nowhere')
+    using dataFolder = temporaryFolder()
+    const db = openDatabase(join(dataFolder.path, 'cluster.db'), { role: 'writer' })
+    const folder = join(dataFolder.path, 'nowhere')
     expect(refusal(db, folder).message).toContain(`the migrations in ${folder} cannot be read`)
     mkdirSync(folder)
     expect(refusal(db, folder).message).toContain('it contains no migrations')

@@ -20,8 +20,8 @@ function refusal(path: string, role: 'writer' | 'reader'): OpenError {
 
 describe('openDatabase', () => {
   it('makes a file for its owner only, durable at every commit', () => {
-    using home = temporaryFolder()
-    const file = join(home.path, 'cluster.db')
+    using dataFolder = temporaryFolder()
+    const file = join(dataFolder.path, 'cluster.db')
     const db = openDatabase(file, { role: 'writer' })
     db.exec('CREATE TABLE t (x)')
     const pragma = (name: string) => db.pragma(name, { simple: true })
@@ -37,15 +37,15 @@ describe('openDatabase', () => {
   })
 
   it('takes NORMAL when the log replays', () => {
-    using home = temporaryFolder()
-    const db = openDatabase(join(home.path, 'cluster.db'), { role: 'writer', synchronous: 'NORMAL' })
+    using dataFolder = temporaryFolder()
+    const db = openDatabase(join(dataFolder.path, 'cluster.db'), { role: 'writer', synchronous: 'NORMAL' })
     expect(db.pragma('synchronous', { simple: true })).toBe(1)
     db.close()
   })
 
   it('gives readers what is committed and lets them change nothing', () => {
-    using home = temporaryFolder()
-    const file = join(home.path, 'cluster.db')
+    using dataFolder = temporaryFolder()
+    const file = join(dataFolder.path, 'cluster.db')
     const writer = openDatabase(file, { role: 'writer' })
     writer.exec('CREATE TABLE t (x); INSERT INTO t VALUES (1)')
     for (const readonly of [false, true]) {
@@ -60,24 +60,24 @@ describe('openDatabase', () => {
   })
 
   it('says in one line why a file cannot be opened', () => {
-    using home = temporaryFolder()
-    const file = join(home.path, 'cluster.db')
+    using dataFolder = temporaryFolder()
+    const file = join(dataFolder.path, 'cluster.db')
     expect(refusal(file, 'reader').message).toContain(`${file} cannot be opened: check that it exists`)
-    expect(refusal(join(home.path, 'no', 'cluster.db'), 'writer').message).toContain(
-      `the folder ${join(home.path, 'no')} does not exist`,
+    expect(refusal(join(dataFolder.path, 'no', 'cluster.db'), 'writer').message).toContain(
+      `the folder ${join(dataFolder.path, 'no')} does not exist`,
     )
     writeFileSync(file, 'this is a text file, long enough for a header of a database. '.repeat(50))
     expect(refusal(file, 'writer').message).toBe(
       `${file} is not a database: restore cluster.db from a backup`,
     )
-    const folder = join(home.path, 'folder.db')
+    const folder = join(dataFolder.path, 'folder.db')
     mkdirSync(folder)
     expect(refusal(folder, 'writer').message).toContain(`${folder} cannot be opened`)
   })
 
   it('finds a damaged schema at once', () => {
-    using home = temporaryFolder()
-    const file = join(home.path, 'cluster.db')
+    using dataFolder = temporaryFolder()
+    const file = join(dataFolder.path, 'cluster.db')
     const db = openDatabase(file, { role: 'writer' })
     db.exec('CREATE TABLE t (x)')
     db.close()

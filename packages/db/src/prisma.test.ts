@@ -19,10 +19,10 @@ function prismaScript(...args: string[]) {
 
 /** Every database gets the schema of node.db, because the script replays all migrations on each run. */
 function smallSchemas() {
-  const home = temporaryFolder()
+  const dataFolder = temporaryFolder()
   for (const schema of schemas)
-    cpSync(join(packageFolder, 'node'), join(home.path, schema), { recursive: true })
-  return home
+    cpSync(join(packageFolder, 'node'), join(dataFolder.path, schema), { recursive: true })
+  return dataFolder
 }
 
 describe('prisma.mjs', () => {
@@ -31,39 +31,39 @@ describe('prisma.mjs', () => {
   })
 
   it('finds a difference, and writes the migration that ends it', () => {
-    using home = smallSchemas()
-    const schemaFile = join(home.path, 'node', 'schema.prisma')
+    using dataFolder = smallSchemas()
+    const schemaFile = join(dataFolder.path, 'node', 'schema.prisma')
     cpSync(schemaFile, `${schemaFile}.old`)
     writeFileSync(schemaFile, '\nmodel Extra {\n  id Int @id\n}\n', { flag: 'a' })
-    const folder = `--folder=${home.path}`
+    const folder = `--folder=${dataFolder.path}`
     const drift = prismaScript('drift', folder)
     expect(drift.status).toBe(1)
     expect(drift.output).toContain('node/schema.prisma and its migrations differ')
     expect(prismaScript('migration', 'node', 'extra', folder)).toMatchObject({ status: 0 })
     expect(prismaScript('drift', folder)).toMatchObject({ status: 0 })
-    mkdirSync(join(home.path, 'db'))
-    const db = openDatabase(join(home.path, 'db', 'node.db'), { role: 'writer' })
-    expect(migrate(db, join(home.path, 'node', 'migrations')).at(-1)).toMatch(/^\d{4}_extra$/)
+    mkdirSync(join(dataFolder.path, 'db'))
+    const db = openDatabase(join(dataFolder.path, 'db', 'node.db'), { role: 'writer' })
+    expect(migrate(db, join(dataFolder.path, 'node', 'migrations')).at(-1)).toMatch(/^\d{4}_extra$/)
     expect(db.prepare('SELECT count(*) FROM Extra').pluck().get()).toBe(0)
     db.close()
   })
 
   it('finds stale row types, and regenerates them', () => {
-    using home = smallSchemas()
-    const file = join(home.path, 'cluster', 'rows.generated.ts')
+    using dataFolder = smallSchemas()
+    const file = join(dataFolder.path, 'cluster', 'rows.generated.ts')
     const current = readFileSync(file, 'utf8')
     writeFileSync(file, current.replace(' | null', ''))
-    expect(prismaScript('drift', `--folder=${home.path}`)).toEqual({
+    expect(prismaScript('drift', `--folder=${dataFolder.path}`)).toEqual({
       status: 1,
       output: expect.stringContaining('cluster/rows.generated.ts is out of date'),
     })
-    expect(prismaScript('migration', `--folder=${home.path}`)).toMatchObject({ status: 0 })
+    expect(prismaScript('migration', `--folder=${dataFolder.path}`)).toMatchObject({ status: 0 })
     expect(readFileSync(file, 'utf8')).toBe(current)
   })
 
   it.each(schemas)('generates a type for every column of the migrated %s.db', (schema) => {
-    using home = temporaryFolder()
-    const db = openDatabase(join(home.path, 'test.db'), { role: 'writer' })
+    using dataFolder = temporaryFolder()
+    const db = openDatabase(join(dataFolder.path, 'test.db'), { role: 'writer' })
     migrate(db, join(packageFolder, schema, 'migrations'))
     const sql = `SELECT t.name || '.' || c.name || ': '
         || CASE c.type WHEN 'TEXT' THEN 'string' WHEN 'BLOB' THEN 'Buffer' ELSE 'number' END

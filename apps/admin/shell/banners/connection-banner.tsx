@@ -1,5 +1,5 @@
 'use client'
-import type { HomeLine } from '@holdfast/api/contract/frames'
+import type { CoreLinkState } from '@holdfast/api/contract/frames'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { useNow } from '../../components/hooks/use-now.ts'
@@ -14,7 +14,7 @@ import { quietMs } from './not-connected-banner.tsx'
 const dayMs = 86_400_000
 
 /** The node that this page is connected to is an edge node without a line. */
-function CutOff({ home: { since, waiting, refused, signInUntil } }: { home: HomeLine }) {
+function CutOff({ coreLink: { since, waiting, refused, signInUntil } }: { coreLink: CoreLinkState }) {
   const nodeTime = useNow()
   const time = (at: number) => (nodeTime - at < dayMs ? formatTime(at) : formatDateTime(at))
   const queued = plural(waiting, { one: '# message queued', other: '# messages queued' })
@@ -59,9 +59,9 @@ function CutOff({ home: { since, waiting, refused, signInUntil } }: { home: Home
 /** Says why messages do not arrive live. `NotConnectedBanner` covers a node that does not respond. */
 export function LinkNotice() {
   const link = useLive((state) => state.link)
-  const home = useLive((state) => state.home)
+  const coreLink = useLive((state) => state.coreLink)
   const now = useNow() - clockOffsetMs()
-  if (link.state === 'live' && home?.isConnected === false) return <CutOff home={home} />
+  if (link.state === 'live' && coreLink?.isConnected === false) return <CutOff coreLink={coreLink} />
   if (link.state === 'live') return null
   if (link.state === 'stopped') {
     const code = link.reason?.code ?? ''

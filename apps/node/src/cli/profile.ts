@@ -39,8 +39,8 @@ export function profilePaths(name: string): { profile: string; key: string } {
     throw new UsageError(
       `"${name}" is not a valid profile name. Use letters, digits, dots, hyphens and underscores.`,
     )
-  const { configHome, home } = readEnvironment()
-  const base = configHome ?? (home === null ? null : join(home, '.config'))
+  const { configHome, home: remoteCore } = readEnvironment()
+  const base = configHome ?? (remoteCore === null ? null : join(remoteCore, '.config'))
   if (base === null)
     throw new CommandError(
       'No folder is available for profiles. Set XDG_CONFIG_HOME or HOME to a folder that you own.',

@@ -27,7 +27,7 @@ export function standingOf(cluster: ClusterNode): Standing {
     confirmations: () => confirmationsOf(cluster),
     shown: (branch) => cluster.shownBranch(branch),
     peers: cluster.links,
-    home: null,
+    remoteCore: null,
   }
 }
 

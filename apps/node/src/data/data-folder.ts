@@ -33,7 +33,7 @@ import {
 import { type Interconnect, loadOrRenewInterconnect } from '../trust/interconnect.ts'
 import { permits, permittedNames } from '../trust/name-constraints.ts'
 import { upgradeState } from '../upgrade/upgrade.ts'
-import { homePlace } from './home-place.ts'
+import { coreAddress } from './core-address.ts'
 import { type Installation, installIncoming } from './install-incoming.ts'
 import { installRestored } from './install-restored.ts'
 import { keptTime, timeAtStart } from './kept-time.ts'
@@ -165,7 +165,7 @@ async function openLocked(path: string, lock: FolderLock, options: DataFolderOpt
       }),
     })
     const follows =
-      new MembershipFile(nodeDb).read() !== null || homePlace(new NodeValues(nodeDb, clock)) !== null
+      new MembershipFile(nodeDb).read() !== null || coreAddress(new NodeValues(nodeDb, clock)) !== null
     if (trust.authority.key === null && !follows)
       throw new TrustFileError(
         'malformed',

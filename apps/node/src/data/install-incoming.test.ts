@@ -85,12 +85,12 @@ const killedNode = (folder: string, audit = oldAudit) =>
   copyTemplate(audit, folder, (template) => killNode(template, audit))
 
 async function killNode(folder: string, audit: typeof oldAudit): Promise<void> {
-  using home = new TestFolder()
-  const db = home.open({ mark: 'older', revision: 2, audit })
+  using testFolder = new TestFolder()
+  const db = testFolder.open({ mark: 'older', revision: 2, audit })
   db.pragma('wal_checkpoint(TRUNCATE)')
   db.pragma('wal_autocheckpoint = 0')
   write(db, { mark: 'old', revision: 3, messages: 200 })
-  cpSync(home.path, folder, { recursive: true })
+  cpSync(testFolder.path, folder, { recursive: true })
   db.close()
   expect(statSync(join(folder, 'cluster.db-wal')).size).toBeGreaterThan(0)
   writeFileSync(join(folder, 'search.db'), 'an index of the old one')
@@ -107,10 +107,10 @@ async function writeAudit(folder: string, rows: typeof oldAudit): Promise<void> 
 
 /** A whole snapshot that waits to be installed. */
 function waiting(folder: string, content: DatabaseContent): ReadySnapshot {
-  using home = new TestFolder().fill(content)
+  using testFolder = new TestFolder().fill(content)
   const paths = incomingPaths(folder)
   mkdirSync(paths.folder, { recursive: true })
-  cpSync(home.databaseFile, paths.database)
+  cpSync(testFolder.databaseFile, paths.database)
   const bytes = readFileSync(paths.database)
   const ready: ReadySnapshot = {
     generation,

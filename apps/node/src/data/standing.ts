@@ -1,4 +1,4 @@
-import type { HomeLine } from '@holdfast/api/contract/frames'
+import type { CoreLinkState } from '@holdfast/api/contract/frames'
 import { inEnglish, msg } from '@holdfast/api/contract/node-text'
 import type { Pace, StatusView } from '@holdfast/api/contract/overview'
 import type { Text } from '@holdfast/api/contract/text-fields'
@@ -10,10 +10,10 @@ import type { Clock } from '../platform/clock.ts'
 import type { Holds } from './holds.ts'
 
 /** Home, as an edge node knows it. */
-export type Home = Pick<EdgeLog, 'find' | 'offline' | 'pending' | 'proven' | 'sign' | 'state'>
+export type RemoteCore = Pick<EdgeLog, 'find' | 'offline' | 'pending' | 'proven' | 'sign' | 'state'>
 
 /** What people are told of the line home. */
-export function homeLine({ isLive, since, waiting, refused, signInUntil }: LinkState): HomeLine {
+export function coreLinkState({ isLive, since, waiting, refused, signInUntil }: LinkState): CoreLinkState {
   return {
     isConnected: isLive,
     ...(since !== null && { since }),
@@ -48,7 +48,7 @@ export interface Standing {
   /** What is told to the other nodes, and heard of them; null on a single node. */
   readonly peers: Pick<PeerLinks, 'send' | 'sendTo' | 'on' | 'onStale' | 'onGone'> | null
   /** What decides for this node, which has no vote; null: it decides itself. */
-  readonly home: Home | null
+  readonly remoteCore: RemoteCore | null
 }
 
 /** A node that has the log for itself. */
@@ -64,7 +64,7 @@ export const singleStanding = (holds: Holds): Standing => ({
   confirmations: () => [],
   shown: () => {},
   peers: null,
-  home: null,
+  remoteCore: null,
 })
 
 /** Another process of a node that is alone. What a service does for all, it does in the one process that has it. */
@@ -80,24 +80,24 @@ export const besideStanding = ({ peers }: Pick<BesideLog, 'peers'>): Standing =>
   confirmations: () => [],
   shown: () => {},
   peers,
-  home: null,
+  remoteCore: null,
 })
 
 /** A node that follows others, and takes what people write also while its line is cut. */
-export const edgeStanding = (home: Home & Pick<EdgeLog, 'peers'>): Standing => ({
+export const edgeStanding = (remoteCore: RemoteCore & Pick<EdgeLog, 'peers'>): Standing => ({
   mode: 'cluster',
   isGateway: false,
   leads: () => false,
-  readOnly: () => home.state.refused,
+  readOnly: () => remoteCore.state.refused,
   // A removed node learns of no revocation, so it must not serve its replica.
-  unfit: () => home.state.refused,
-  isRemoved: () => home.state.refused !== null,
+  unfit: () => remoteCore.state.refused,
+  isRemoved: () => remoteCore.state.refused !== null,
   leader: () => null,
   voters: () => null,
   confirmations: () => [],
   shown: () => {},
-  peers: home.peers,
-  home,
+  peers: remoteCore.peers,
+  remoteCore,
 })
 
 /** So long a gateway keeps its clients while it looks for a node. Then it lets them go: the balancer may have another one for them. */
@@ -108,17 +108,17 @@ const gatewayGraceMs = 3000
  * @param coreReadOnly why the core node that it is connected to cannot write
  */
 export function gatewayStanding(
-  home: Home & Pick<EdgeLog, 'peers'>,
+  remoteCore: RemoteCore & Pick<EdgeLog, 'peers'>,
   clock: Pick<Clock, 'now'>,
   coreReadOnly: () => string | null,
 ): Standing {
   const why = (graceMs: number) => {
-    const { isLive, since, refused } = home.state
+    const { isLive, since, refused } = remoteCore.state
     if (isLive || Math.abs(clock.now() - (since ?? 0)) < graceMs) return refused
     return refused ?? msg`This gateway has no connection to the core; nothing is lost.`
   }
   return {
-    ...edgeStanding(home),
+    ...edgeStanding(remoteCore),
     isGateway: true,
     readOnly: () => why(0) ?? coreReadOnly(),
     unfit: () => why(gatewayGraceMs),

@@ -10,7 +10,7 @@ import { closeCodes } from '@holdfast/api/contract/frames'
 import { clusterMigrations, migrate, openDatabase } from '@holdfast/db'
 import { expect, onTestFinished, test } from 'vitest'
 import { WebSocketServer } from 'ws'
-import { homeLine } from '../data/standing.ts'
+import { coreLinkState } from '../data/standing.ts'
 import { FacilityTime } from '../log/facility-time.ts'
 import { shuttingDown } from '../log/settle.ts'
 import { Alerts } from '../platform/alerts.ts'
@@ -28,7 +28,7 @@ const guard = { timeout: 30_000 }
 const nowhere = 'https://127.0.0.1:1'
 
 /** A home that knows no edge node. */
-async function startHome(subject: { unit?: string } = {}) {
+async function startCore(subject: { unit?: string } = {}) {
   const authority = await createAuthority({ facility: 'Test', permitted: null, nowMs })
   const { publicKey, privateKey } = createKeyPair()
   const names = { nodeName: 'node1', hostnames: ['localhost'], ipAddresses: ['127.0.0.1'] }
@@ -91,7 +91,7 @@ function folderWithCopy(index = 5, coreVersion = version): string {
 }
 
 test('regression: an edge node does not take another one for home', async () => {
-  const { url, authority, server } = await startHome({ unit: edgeUnit })
+  const { url, authority, server } = await startCore({ unit: edgeUnit })
   const first = new Promise((resolve) => {
     server.once('upgrade', () => resolve('followed'))
     server.once('connection', (socket) => socket.once('close', () => resolve('left')))
@@ -102,7 +102,7 @@ test('regression: an edge node does not take another one for home', async () => 
 })
 
 test('regression: an edge node that cannot read what it has ends the line, not the process', async () => {
-  const { url, authority, sockets } = await startHome()
+  const { url, authority, sockets } = await startCore()
   sockets.removeAllListeners('connection').on('connection', (socket) => socket.send('{"t":"known"}'))
   const cut = Promise.withResolvers<void>()
   const line = new CoreLink({
@@ -123,13 +123,16 @@ test('regression: an edge node that home has removed takes nothing more, says wh
   const cut = await site(folder, [nowhere])
   expect(await cut.send('before')).toContain('pending')
   await cut.log.stop()
-  const home = await startHome()
-  const removed = await site(folder, [home.url], home.authority.certificate)
+  const core = await startCore()
+  const removed = await site(folder, [core.url], core.authority.certificate)
   await removed.told
   const reason = 'The core no longer accepts messages from this site: this edge node was removed.'
   expect(await removed.send('after')).toContain(reason)
   expect(() => removed.log.admit()).toThrow(reason)
-  expect(homeLine(removed.log.state)).toMatchObject({ waiting: 1, refused: expect.stringContaining(reason) })
+  expect(coreLinkState(removed.log.state)).toMatchObject({
+    waiting: 1,
+    refused: expect.stringContaining(reason),
+  })
   await removed.log.stop()
   // It knows that also where no line says so.
   const again = await site(folder, [nowhere])
@@ -138,7 +141,7 @@ test('regression: an edge node that home has removed takes nothing more, says wh
 })
 
 test('an edge node does not follow a core that is too old, and queues messages until its update', async () => {
-  const { url, authority, server, sockets } = await startHome()
+  const { url, authority, server, sockets } = await startCore()
   let coreVersion = '0.4.0'
   server.on('request', (_, response) =>
     response.end(JSON.stringify({ holdfast: coreVersion, node: { name: 'node1' } })),
@@ -170,7 +173,7 @@ test.each([
   const { log, send } = await site(folderWithCopy(5, coreVersion), [nowhere])
   onTestFinished(() => log.stop())
   await send('queued')
-  const { frames, tooOld } = await log.carried.toHome('f_1')
+  const { frames, tooOld } = await log.carried.toCore('f_1')
   expect((await Array.fromAsync(frames)).map(({ t }) => t)).toEqual(['place', 'marks', ...expected])
   expect(tooOld).toEqual(refusal)
 })

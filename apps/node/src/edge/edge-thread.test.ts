@@ -49,7 +49,7 @@ test('regression: a courier carries a sign-out behind what was written, and home
   const { frames } = await new CourierFrames({
     ...{ store, voices: new Map(), isLive: () => false, take: async () => {}, attachments: () => null },
     waiting: { has: () => true, decide: async () => 0 },
-  }).toHome('f_1')
+  }).toCore('f_1')
   const carried = []
   for await (const frame of frames) carried.push(frame)
   expect.soft(carried.slice(-2)).toMatchObject([{ t: 'say' }, { t: 'end', tokenHash: 't9' }])
@@ -81,10 +81,10 @@ test('regression: the answer to the file of a copy of this node decides about no
     ...{ store, voices: new Map(), isLive: () => false, take: async () => {}, attachments: () => null },
     waiting: { has: () => true, decide },
   })
-  const { since } = await carried.toHome('f_own')
+  const { since } = await carried.toCore('f_own')
   async function* answer(): AsyncGenerator<StateFrame> {
     yield { t: 'state', at: 1, index: 1, answers: [[1, 1, 1]] }
   }
-  expect(await carried.fromHome({ id: 'f_other', since }, answer())).toBe(0)
-  expect(await carried.fromHome({ id: 'f_own', since }, answer())).toBe(1)
+  expect(await carried.fromCore({ id: 'f_other', since }, answer())).toBe(0)
+  expect(await carried.fromCore({ id: 'f_own', since }, answer())).toBe(1)
 })

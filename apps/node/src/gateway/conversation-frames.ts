@@ -7,9 +7,9 @@ import type { Stored } from '../state/apply/entries.ts'
 import type { Directory } from '../state/directory.ts'
 import { withPlaceholders } from '../state/operations/placeholders.ts'
 import type { Connection } from './connection.ts'
+import { pendingText } from './core-link-notices.ts'
 import type { FrameOf, Frames } from './frames.ts'
 import type { Gateway } from './gateway.ts'
-import { pendingText } from './home-notices.ts'
 import type { Typing } from './typing.ts'
 
 export interface ConversationFramesOptions {
@@ -25,7 +25,7 @@ export interface ConversationFramesOptions {
 export class ConversationFrames {
   readonly frames: Frames = {
     ...Object.fromEntries(operationNames.map((name) => [name, this.write.bind(this)])),
-    sign: ({ personNo }, { id, proof }) => this.o.gateway.home?.sign({ personNo, clientId: id, proof }),
+    sign: ({ personNo }, { id, proof }) => this.o.gateway.remoteCore?.sign({ personNo, clientId: id, proof }),
     mark: (connection, frame) => this.o.conversations.mark(connection, frame),
     sync: (connection, frame) => {
       this.o.lost?.heard(connection.personNo, frame)
@@ -56,7 +56,7 @@ export class ConversationFrames {
         connection.inflight -= 1
         if (connection.closed) return
         if (error) return refuse(error)
-        const signs = gateway.home?.offline.has(connection.sessionId)
+        const signs = gateway.remoteCore?.offline.has(connection.sessionId)
         const text = stored.pending
           ? pendingText(this.o.directory, stored.pending, signs ? { sign: true } : {})
           : ackText(id, channel, stored, at)

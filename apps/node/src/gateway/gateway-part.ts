@@ -11,7 +11,7 @@ import { tellGroups } from './group-frames.ts'
 interface Options
   extends Omit<GatewayOptions, 'node' | 'nodes' | 'readOnly' | 'home' | 'frames'>,
     Pick<Host, 'folder' | 'disk'> {
-  standing: Pick<Standing, 'isGateway' | 'home' | 'readOnly'>
+  standing: Pick<Standing, 'isGateway' | 'remoteCore' | 'readOnly'>
   parts: Pick<Parts, 'frames'>
   /** Clients cannot reach single nodes, and learn none of their addresses. */
   isLoadBalanced: boolean
@@ -34,7 +34,7 @@ export function gatewayPart({ folder, disk, standing, parts, isLoadBalanced, ...
         ? []
         : forHost(options.directory, host, clientAddresses(options.directory)).map(({ url }) => url),
     readOnly: standing.readOnly,
-    home: standing.isGateway ? null : standing.home,
+    remoteCore: standing.isGateway ? null : standing.remoteCore,
     frames: parts.frames as Frames,
   })
   const groups: Listeners = { group: (ids) => tellGroups(gateway.connections, options.directory, ids) }

@@ -14,7 +14,7 @@ import type { Text } from '@holdfast/api/contract/text-fields'
 import type { RawData, WebSocket } from 'ws'
 import type { Listeners } from '../data/changes.ts'
 import type { Part, Status } from '../data/part.ts'
-import type { Home } from '../data/standing.ts'
+import type { RemoteCore } from '../data/standing.ts'
 import type { Clock } from '../platform/clock.ts'
 import { ErrorBoundary } from '../platform/error-boundary.ts'
 import { Job } from '../platform/jobs/job.ts'
@@ -34,9 +34,9 @@ import type { Directory } from '../state/directory.ts'
 import { tellMembership, tellReceipt } from './channel-frames.ts'
 import { ClientFrames } from './client-frames.ts'
 import { Connection, type SocketMeta, textFrame } from './connection.ts'
+import { lineNotice, queuedEntryListeners, tellPending } from './core-link-notices.ts'
 import { FanOut } from './fan-out.ts'
 import { type Frames, frameId, parseFrames } from './frames.ts'
-import { lineNotice, queuedEntryListeners, tellPending } from './home-notices.ts'
 import { Pace } from './pace.ts'
 import { PresenceFeed } from './presence-feed.ts'
 import { Replies } from './replies.ts'
@@ -63,7 +63,7 @@ export interface GatewayOptions {
   /** Why nothing can be changed now; null: it can. */
   readOnly: () => Text | null
   /** Of an edge node: home. */
-  home: Home | null
+  remoteCore: RemoteCore | null
   budgets: Budgets
   slices: TimeSlices
   frames: Frames
@@ -252,25 +252,25 @@ export class Gateway implements Part {
     const { readOnly } = this
     if (readOnly !== null)
       connection.send({ t: 'notice', level: 'alert', code: 'quorum', ...wording(readOnly) })
-    const { home } = this.options
-    if (home !== null && !home.state.isLive) connection.send(lineNotice(home.state))
+    const { remoteCore } = this.options
+    if (remoteCore !== null && !remoteCore.state.isLive) connection.send(lineNotice(remoteCore.state))
     // What the client asks for is answered behind it.
-    if (home !== null && home.state.waiting > 0)
-      connection.lastRead = tellPending(connection, home, this.options.directory).catch((error: unknown) =>
-        this.boundaryOf(connection).fail(error),
+    if (remoteCore !== null && remoteCore.state.waiting > 0)
+      connection.lastRead = tellPending(connection, remoteCore, this.options.directory).catch(
+        (error: unknown) => this.boundaryOf(connection).fail(error),
       )
   }
 
-  get home(): Home | null {
-    return this.options.home
+  get remoteCore(): RemoteCore | null {
+    return this.options.remoteCore
   }
 
   /** The line of this edge node was cut, or is back, or something more waits for it. */
   lineChanged(): void {
-    const { home } = this.options
-    if (home === null) return
-    this.toldWaiting = home.state.waiting
-    this.broadcast(lineNotice(home.state))
+    const { remoteCore } = this.options
+    if (remoteCore === null) return
+    this.toldWaiting = remoteCore.state.waiting
+    this.broadcast(lineNotice(remoteCore.state))
   }
 
   close(connection: Connection, code: number, reason: string): void {
@@ -388,9 +388,10 @@ export class Gateway implements Part {
 
   /** Closes connections that did not authenticate or fell silent, and resyncs lagging ones once they have drained. */
   private sweep(): void {
-    const { clock, home } = this.options
+    const { clock, remoteCore } = this.options
     const now = clock.monotonic()
-    if (home !== null && !home.state.isLive && home.state.waiting !== this.toldWaiting) this.lineChanged()
+    if (remoteCore !== null && !remoteCore.state.isLive && remoteCore.state.waiting !== this.toldWaiting)
+      this.lineChanged()
     for (const connection of this.connections) {
       if (connection.personNo === 0 && now - connection.openedAt > limits.authTimeoutMs) {
         this.close(connection, closeCodes.authTimeout, 'authentication timed out')

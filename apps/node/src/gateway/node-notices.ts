@@ -42,7 +42,7 @@ export function linePart({
 }: {
   liveQueries: Pick<LiveQueries, 'changed'>
   onRemoved: () => void
-  standing: Pick<Standing, 'readOnly' | 'home'>
+  standing: Pick<Standing, 'readOnly' | 'remoteCore'>
   gateway: Pick<Gateway, 'broadcast' | 'lineChanged' | 'drain'>
 }): Part & { changed(): void; coreChecked(): void } {
   /** Why nothing can be stored here, as clients were told last; null: it can. */
@@ -57,7 +57,7 @@ export function linePart({
   return {
     name: 'line',
     status: () => {
-      const { isLive, refused } = standing.home?.state ?? {}
+      const { isLive, refused } = standing.remoteCore?.state ?? {}
       // A gateway whose core node is read-only still serves.
       const reason = standing.readOnly()
       return isLive && refused === null ? { readOnly: reason && inEnglish(reason) } : unreadyFor(reason)
@@ -68,10 +68,10 @@ export function linePart({
     changed: () => {
       tell()
       gateway.lineChanged()
-      const isLive = standing.home?.state.isLive === true
+      const isLive = standing.remoteCore?.state.isLive === true
       if (isLive !== wasLive) liveQueries.changed('link')
       wasLive = isLive
-      const refused = standing.home?.state.refused
+      const refused = standing.remoteCore?.state.refused
       if (refused == null) return
       gateway.drain(refused)
       onRemoved()

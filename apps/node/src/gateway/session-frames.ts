@@ -1,7 +1,7 @@
 import { type ErrorCode, errorFrame, HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import type { Standing } from '../data/standing.ts'
-import { homeLine } from '../data/standing.ts'
+import { coreLinkState } from '../data/standing.ts'
 import type { Clock } from '../platform/clock.ts'
 import type { SessionGuard } from '../services/identity/auth/session-guard.ts'
 import type { ChannelViews } from '../services/messaging/channels/channel-views.ts'
@@ -85,7 +85,7 @@ export class SessionFrames {
       connection.listens = listens(person)
       connection.branch = this.o.channelViews.branch()
       connection.groups = this.o.directory.groupIdsOf(person.id)
-      const { home } = gateway
+      const { remoteCore } = gateway
       const nodes = gateway.nodesFor(connection.meta.host)
       gateway.ready(connection, {
         t: 'ready',
@@ -106,7 +106,7 @@ export class SessionFrames {
         branch: connection.branch,
         ...(frame.branch !== undefined && this.o.channelViews.keeps(frame.branch) && { whole: true }),
         ...(nodes.length > 0 && { nodes }),
-        ...(home !== null && { home: homeLine(home.state) }),
+        ...(remoteCore !== null && { home: coreLinkState(remoteCore.state) }),
       })
       if (knowsPreferences(connection)) connection.send(preferencesFrame(this.o.channelViews, person.id))
     } catch (error) {

@@ -25,7 +25,7 @@ function clientAndNode({ isGateway }: { isGateway: boolean }) {
   const cancelled = new Set<number>()
   let [isBusy, count] = [false, 0]
   // A gateway that is busy has room for urgent messages.
-  const toHome = new WriteRouter({
+  const toCore = new WriteRouter({
     ...{
       waiting: null,
       clock: systemClock,
@@ -39,7 +39,7 @@ function clientAndNode({ isGateway }: { isGateway: boolean }) {
   })
   const send: Conversations['send'] = (_by, { id, priority }, settled) => {
     if (isGateway)
-      return toHome.write({
+      return toCore.write({
         ...{
           entry: decodeOperation([0, 1, 1, id, 'x', priority === 'urgent' ? 2 : 0, null]),
           at: 0,
@@ -55,7 +55,7 @@ function clientAndNode({ isGateway }: { isGateway: boolean }) {
   const { frames } = new ConversationFrames({
     gateway: {
       replies: { fail, push: (to: Connection, text: string) => to.push(text) },
-      home: null,
+      remoteCore: null,
     } as unknown as Gateway,
     directory: {} as Directory,
     conversations: { perform: send } as unknown as Conversations,

@@ -149,7 +149,7 @@ export interface HttpDependencies {
   /** Thumbprints of the keys of the facility's relays. */
   relayKeys: () => readonly string[]
   /** At an edge node: home, which answers what this node does not. */
-  home?: CoreProxy
+  remoteCore?: CoreProxy
   /** At an edge node with an outbox: whether the site has a channel, by id or name, with this member. */
   isSiteMember?: (personId: string, channel: string) => boolean
   /** The other processes of this node, which answer for services that this one lacks. */

@@ -56,7 +56,7 @@ export interface WebOptions {
   slices: TimeSlices
   /** Why no client may come in; null: they may. */
   closed: () => Text | null
-  standing: Pick<Standing, 'home'>
+  standing: Pick<Standing, 'remoteCore'>
   gateway: { accept: HttpDependencies['acceptClient'] }
 }
 
@@ -107,7 +107,7 @@ export class Web implements Part {
     this.#refusedPosts = new RefusedPosts({
       ...options.core,
       values: options.values,
-      isEdge: Boolean(routes.home),
+      isEdge: Boolean(routes.remoteCore),
     })
     this.committed = {
       ...revalidationListeners(options.core.directory, (isAffected) => this.#revalidate(isAffected)),
@@ -224,7 +224,7 @@ export class Web implements Part {
       },
       diskRefusal: () => core.disk.refusal()?.message ?? null,
       closed,
-      isRemoved: () => this.#o.standing.home?.state.refused != null,
+      isRemoved: () => this.#o.standing.remoteCore?.state.refused != null,
       metrics: () =>
         prometheusText({
           metrics,

@@ -1,7 +1,7 @@
 type Listener = (payload: unknown, fromNodeId: string) => void
 
 /** Under this name an edge node knows everybody who is connected elsewhere. */
-const homeId = 'home'
+const coreId = 'home'
 
 /** At an edge node: home, as the one other node with which it shares who is there and who types. */
 export class LinkPeers {
@@ -35,14 +35,14 @@ export class LinkPeers {
   }
 
   heard(kind: string, payload: unknown): void {
-    this.#listeners.get(kind)?.(payload, homeId)
+    this.#listeners.get(kind)?.(payload, coreId)
   }
 
   opened(): void {
-    for (const listener of this.#stale) listener(homeId)
+    for (const listener of this.#stale) listener(coreId)
   }
 
   cut(): void {
-    for (const listener of this.#gone) listener(homeId)
+    for (const listener of this.#gone) listener(coreId)
   }
 }

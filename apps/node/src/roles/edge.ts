@@ -1,6 +1,6 @@
 import { clientAddresses } from '../cluster/membership/client-addresses.ts'
 import { makeAuthority } from '../data/authority.ts'
-import type { HomePlace } from '../data/home-place.ts'
+import type { CoreAddress } from '../data/core-address.ts'
 import { edgeStanding, gatewayStanding } from '../data/standing.ts'
 import { edgeCourier } from '../edge/courier/edge-courier.ts'
 import { EdgeLog } from '../edge/edge-log.ts'
@@ -68,16 +68,16 @@ import { sharedServices } from './shared-services.ts'
 /** A node that follows the facility's others without a vote, for a site or network of its own. */
 export async function edge(
   { host, config, flags, listeningSockets, ...service }: NodeRoleOptions,
-  home: HomePlace,
+  remoteAddress: CoreAddress,
 ): Promise<NodeRole> {
   const { folder, logger, clock } = host
-  const { edgeId } = home
+  const { edgeId } = remoteAddress
   /** It keeps nothing: clients come in at several of them, and each may go at any moment. */
   const isGateway = config.gatewayCodeFile !== null
   const authorities = (): string => trust.authorities()
   const idOf = (personNo: number): string => core.directory.peopleByNo.get(personNo)?.id ?? ''
   const urls = (): string[] => [
-    ...new Set([...clientAddresses(core.directory).map(({ url }) => url), ...home.urls]),
+    ...new Set([...clientAddresses(core.directory).map(({ url }) => url), ...remoteAddress.urls]),
   ]
   const log: EdgeLog = new EdgeLog({
     clock,
@@ -124,7 +124,7 @@ export async function edge(
     countsAddresses: config.maxConnectionsPerAddress > 0,
     capBytes: () => log.textCapBytes,
   })
-  const trust = new EdgeTrust(core, log, home)
+  const trust = new EdgeTrust(core, log, remoteAddress)
   shared.nodeCalls.identifyAsEdge(edgeId)
   const site: SiteFiles | null = isGateway ? null : new SiteFiles(shared, log)
   const line = linePart({ ...shared, onRemoved: () => web.drain() })
@@ -145,7 +145,7 @@ export async function edge(
     ...(site && { site, files: site }),
   }
   const pagerFeed = new PagerFeed(shared, { log, quota })
-  const web: Web = new Web(shared, { pagerFeed, listeningSockets, home: requests, ...routes })
+  const web: Web = new Web(shared, { pagerFeed, listeningSockets, remoteCore: requests, ...routes })
   defineNodeFolders(shared)
   const members = () => [...core.directory.nodes.values()]
   const nodeConfig = nodeConfigPart(shared, alarms?.intake ?? null)

@@ -7,7 +7,7 @@ import { JobRunner } from '../platform/jobs/job-runner.ts'
 import { version } from '../platform/version.ts'
 import { warnOfInputs } from '../services/alarms/intake/input-ports.ts'
 import { edgeCallsPart } from '../services/cluster/nodes/edge-calls.ts'
-import { RelayCore, type RelayPlace } from '../services/network/enrolment/relay-core.ts'
+import { type RelayAddress, RelayCore } from '../services/network/enrolment/relay-core.ts'
 import { EdgeWays } from '../services/network/topology/edge-ways.ts'
 import { shareRelayAlerts } from '../services/operations/alerts/node-alerts.ts'
 import { handleRelayMachine } from '../services/operations/machine/machine-part.ts'
@@ -23,13 +23,13 @@ import type { NodeRole, NodeRoleOptions } from './node-role.ts'
 /** Hands on connections to the nodes at home, for clients that cannot reach these. It has nothing of the state. */
 export async function relay(
   { host, config, listeningSockets }: NodeRoleOptions,
-  place: RelayPlace,
+  place: RelayAddress,
 ): Promise<NodeRole> {
   const { folder, logger, clock } = host
   const { edgeId } = place
   warnOfInputs(config, logger, 'relay')
-  const home = new RelayCore(host, place)
-  const { urls, authorities, members } = home
+  const remoteCore = new RelayCore(host, place)
+  const { urls, authorities, members } = remoteCore
   const line = new RelayLink({
     clock,
     logger,
@@ -40,7 +40,7 @@ export async function relay(
     edgeId,
     key: await loadEdgeKey(folder.path),
     onNodes: (told) => {
-      home.heard(told)
+      remoteCore.heard(told)
       ways.membersChanged()
     },
   })
@@ -69,7 +69,7 @@ export async function relay(
   const security = nodeSecurityPart({ ...host, nodeCalls }, () => relayNetwork(pass, urls()))
   const calls = edgeCallsPart({ nodeCalls, logger }, line)
   const parts = new Parts(new JobRunner(host))
-  parts.use([home, updater, security, calls, line, ways, ready, pass])
+  parts.use([remoteCore, updater, security, calls, line, ways, ready, pass])
   return {
     role: {
       core: { folder },

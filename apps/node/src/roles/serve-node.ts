@@ -5,8 +5,8 @@ import type { Config, ConfigInput } from '../config/config.ts'
 import { type Environment, readEnvironment } from '../config/env.ts'
 import { loadConfig } from '../config/load-config.ts'
 import { openBesideFolder } from '../data/beside-folder.ts'
+import { coreAddress } from '../data/core-address.ts'
 import { openDataFolder } from '../data/data-folder.ts'
-import { homePlace } from '../data/home-place.ts'
 import { makeHost } from '../data/host.ts'
 import { systemClock } from '../platform/clock.ts'
 import { LogFiles } from '../platform/log-files.ts'
@@ -287,14 +287,14 @@ class Serving {
 /** What this node is, by its data folder. */
 async function nodeRole(options: NodeRoleOptions): Promise<NodeRole> {
   const { folder, values } = options.host
-  const home = homePlace(values)
-  if (home?.relay !== undefined) {
+  const remoteAddress = coreAddress(values)
+  if (remoteAddress?.relay !== undefined) {
     const { relay } = await import('./relay.ts')
-    return await relay(options, { ...home, relay: home.relay })
+    return await relay(options, { ...remoteAddress, relay: remoteAddress.relay })
   }
-  if (home !== null) {
+  if (remoteAddress !== null) {
     const { edge } = await import('./edge.ts')
-    return await edge(options, home)
+    return await edge(options, remoteAddress)
   }
   const membership = folder.membership.read()
   if (membership === null) return single(options)

@@ -76,21 +76,21 @@ export function sharedServices(
   }: SharedOptions,
 ) {
   const { folder, log, directory, clock, machineClock, logger, metrics, disk } = core
-  const { home, leads, peers } = standing
+  const { remoteCore, leads, peers } = standing
   const environment = readEnvironment()
   const jobRunner = new JobRunner({ ...core, leads, isReadOnly: () => standing.readOnly() !== null })
   const parts = new Parts(jobRunner)
   const budgets = new Budgets({ clock: machineClock, logger, factorOf: budgetFactors(directory) })
-  const signIn = signInServices(core, { home, isAlive, openSessions: () => parts.openSessions() })
+  const signIn = signInServices(core, { remoteCore, isAlive, openSessions: () => parts.openSessions() })
   const slices = new TimeSlices(machineClock)
   const presence = new Presence({ directory, log, clock, site: siteName, lastSite: lastSiteReader(core.db) })
   if (peers !== null) presence.join(peers, { nodeName: folder.identity.nodeName })
-  const roster = new Roster({ ...core, home })
+  const roster = new Roster({ ...core, remoteCore })
   const messaging = messageServices(core, {
     roster,
     budgets,
     slices,
-    home,
+    remoteCore,
     spread,
     audience: (channelNo) => gateway.fanOut.ofChannel(channelNo).size,
   })
@@ -101,7 +101,7 @@ export function sharedServices(
     ages: alarmAges,
     roster,
     presence,
-    home,
+    remoteCore,
   })
   const alarmFeed = new AlarmRinger(machineClock)
   const timeline = new TimelineRecorder(clock, environment.recordsTimelines)
@@ -152,7 +152,7 @@ export function sharedServices(
     siteName,
     siteCertificate,
     standing,
-    home,
+    remoteCore,
     leads,
     parts,
     jobRunner,
@@ -161,7 +161,7 @@ export function sharedServices(
     budgets,
     slices,
     presence,
-    pagers: new PagerRegistry({ ...signIn, ...messaging, directory, presence, clock, home }),
+    pagers: new PagerRegistry({ ...signIn, ...messaging, directory, presence, clock, remoteCore }),
     overview,
     loads: overview.loads,
     trial,

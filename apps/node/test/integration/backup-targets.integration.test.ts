@@ -42,12 +42,12 @@ const verify = async (file: string, keyFile: string) =>
 test('the command sets up SFTP with the facility’s SSH key, and pins the host key', async () => {
   await using server = await startSshd(folder())
   const { node } = shared
-  const [place, home] = [folder(), folder()]
-  const run = (...args: string[]) => holdfast(args, { env: { HOME: home, XDG_CONFIG_HOME: home } })
-  writeFileSync(join(home, 'password'), testPassword, { mode: 0o600 })
-  writeFileSync(join(home, 'ca.pem'), node.ca)
-  const who = ['--url', node.url, '--user', ownerName, '--password-file', join(home, 'password')]
-  done(await run('login', ...who, '--ca', join(home, 'ca.pem')))
+  const [place, core] = [folder(), folder()]
+  const run = (...args: string[]) => holdfast(args, { env: { HOME: core, XDG_CONFIG_HOME: core } })
+  writeFileSync(join(core, 'password'), testPassword, { mode: 0o600 })
+  writeFileSync(join(core, 'ca.pem'), node.ca)
+  const who = ['--url', node.url, '--user', ownerName, '--password-file', join(core, 'password')]
+  done(await run('login', ...who, '--ca', join(core, 'ca.pem')))
   const publicKey = done(await run('backup', 'target', 'ssh-key'))
   const set = () =>
     run('backup', 'target', 'set', `sftp://${serverUser}@127.0.0.1:${server.port}${place}`, '--ssh-key')

@@ -6,16 +6,16 @@ import { opens } from './ca-steps.ts'
 
 test('an edge node serves its names in both domains until the end, and is listed while it is cut off', async () => {
   const [port = 0] = await freePorts(1)
-  await using home = await startNode({ flags: ['--syslog-port', String(port)] })
-  await using edge = await startEdge(home)
-  const { ca } = home.owner.api
-  const before = home.ca
+  await using core = await startNode({ flags: ['--syslog-port', String(port)] })
+  await using edge = await startEdge(core)
+  const { ca } = core.owner.api
+  const before = core.ca
   // Regression: the one that is refused took the key of the other away.
   const both = await Promise.allSettled([1, 2].map(() => ca.replace.mutate({ domain: 'new.internal' })))
   expect(both.map(({ status }) => status).toSorted()).toEqual(['fulfilled', 'rejected'])
   const offered = async (node: TestNode) => (await node.http().call('/ca.pem', { trustNobody: true })).body
   await eventually('the edge has the new CA', async () => (await offered(edge.node)) !== before)
-  const after = await offered(home)
+  const after = await offered(core)
   const served = () =>
     Promise.all([
       opens(edge.node, before),
@@ -26,8 +26,8 @@ test('an edge node serves its names in both domains until the end, and is listed
   expect(await served()).toEqual([true, true, true, true])
 
   // Devices that check the certificate go on too.
-  const channels = [await home.newChannel([])]
-  await home.owner.api.tokens.create.mutate({
+  const channels = [await core.newChannel([])]
+  await core.owner.api.tokens.create.mutate({
     name: 'ups',
     channels,
     can: ['post', 'device'],

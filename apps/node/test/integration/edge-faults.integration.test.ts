@@ -44,10 +44,10 @@ const allAt = async (node: TestNode, person: Person, channel: string): Promise<s
   (await bodiesAt(node, person, channel)).map((each) => each.split(' ').slice(1).join(' '))
 
 test('one message among thousands that home refuses is kept for its sender, and holds up no other; nor does a kill in the middle', async () => {
-  const home = shared.node
+  const core = shared.node
   // The budget of a person would make her write for most of a minute.
-  const [anna, ben] = [await home.newPerson({ kind: 'service' }), await home.newPerson()]
-  const [kept, left] = [await home.newChannel([anna, ben]), await home.newChannel([anna, ben])]
+  const [anna, ben] = [await core.newPerson({ kind: 'service' }), await core.newPerson()]
+  const [kept, left] = [await core.newChannel([anna, ben]), await core.newChannel([anna, ben])]
   const edge = await shared.edge()
   const client = await connectAtSite(edge, anna)
   await client.say(kept, 'connected')
@@ -61,25 +61,25 @@ test('one message among thousands that home refuses is kept for its sender, and 
     )
     await client.next('pending', ({ id }) => id === bodies.at(-1))
   }
-  await home.owner.api.channels.removeMembers.mutate({ id: left, members: [anna.id] })
+  await core.owner.api.channels.removeMembers.mutate({ id: left, members: [anna.id] })
   edge.line.repair()
   expect(await client.next('error', ({ id }) => id === 'refused')).toMatchObject({ code: 'not-member' })
   await edge.node.kill('SIGKILL')
   await edge.node.startAgain()
-  const atHome = await home.connect(ben)
-  await eventually('all are at home', async () => (await atHome.history(kept)).head === many)
+  const atCore = await core.connect(ben)
+  await eventually('all are at home', async () => (await atCore.history(kept)).head === many)
   const written = Array.from({ length: many }, (_, n) => String(n)).toSpliced(many / 2, 1)
-  expect(await allAt(home, ben, kept)).toEqual(['connected', ...written])
-  await expectMerged(home, edge, kept)
+  expect(await allAt(core, ben, kept)).toEqual(['connected', ...written])
+  await expectMerged(core, edge, kept)
   expect(await anna.api.messages.setAside.query()).toMatchObject([{ body: 'refused', node: 'pier' }])
 })
 
 test('an edge node with a full disk says so, and keeps what it has acknowledged', async () => {
-  const home = shared.node
-  const anna = await home.newPerson()
-  const channel = await home.newChannel([anna])
+  const core = shared.node
+  const anna = await core.newPerson()
+  const channel = await core.newChannel([anna])
   using volume = new Volume(mkdtempSync(join(tmpdir(), 'holdfast-edge-')), 96)
-  await using edge = await startEdge(home, { name: 'dock', channels: [channel], dataDir: volume.dataDir })
+  await using edge = await startEdge(core, { name: 'dock', channels: [channel], dataDir: volume.dataDir })
   const client = await cutOff(edge, anna.name)
   const kept: string[] = []
   let sent = 0
@@ -104,16 +104,16 @@ test('an edge node with a full disk says so, and keeps what it has acknowledged'
   await eventually('messages are taken again', async () => (await send()) === null)
   edge.line.repair()
   await eventually('all are at home', async () => {
-    const bodies = await allAt(home, anna, channel)
+    const bodies = await allAt(core, anna, channel)
     return bodies.length === kept.length && bodies.every((body, i) => body.startsWith(`${kept[i]} `))
   })
-  await expectMerged(home, edge, channel)
+  await expectMerged(core, edge, channel)
 })
 
 test('a copy of an edge node doubles nothing, and is found', async () => {
-  const home = shared.node
-  const anna = await home.newPerson()
-  const channel = await home.newChannel([anna])
+  const core = shared.node
+  const anna = await core.newPerson()
+  const channel = await core.newChannel([anna])
   const edge = await shared.edge()
   const client = await cutOff(edge, anna.name)
   for (const body of ['one', 'two', 'three']) await leave(client, channel, body)
@@ -128,30 +128,30 @@ test('a copy of an edge node doubles nothing, and is found', async () => {
   await using other = await startNode({ dataDir: copy, setUp: false })
   edge.line.repair()
   await eventually('the copy is found', async () =>
-    (await home.status()).alerts.some(({ code }) => code === 'edge-copy'),
+    (await core.status()).alerts.some(({ code }) => code === 'edge-copy'),
   )
   await other.stop()
-  await settled(home, edge.node)
-  await expectMerged(home, edge, channel)
-  expect(await allAt(home, anna, channel)).toEqual(['one', 'two', 'three'])
+  await settled(core, edge.node)
+  await expectMerged(core, edge, channel)
+  expect(await allAt(core, anna, channel)).toEqual(['one', 'two', 'three'])
 })
 
 test('an edge node whose clock is ninety days ahead changes no time at home, and goes on', {
   tags: 'full',
 }, async () => {
-  await using home = await startNode()
-  const anna = await home.newPerson({ name: 'anna' })
-  const channel = await home.newChannel([anna])
+  await using core = await startNode()
+  const anna = await core.newPerson({ name: 'anna' })
+  const channel = await core.newChannel([anna])
   const clock = new Clock(join(tempFolder(), 'clock'))
-  await using edge = await startEdge(home, { env: clock.env })
+  await using edge = await startEdge(core, { env: clock.env })
   const client = await cutOff(edge, 'anna')
   clock.jump(90 * dayMs)
   client.send({ t: 'send', channel, id: 'ahead', body: 'ahead' })
   await client.next('pending', ({ id }) => id === 'ahead')
   edge.line.repair()
-  const atHome = await home.connect(anna)
+  const atCore = await core.connect(anna)
   const entry = await eventually('the message is at home', async () =>
-    (await atHome.history(channel)).entries.find(({ body }) => body === 'ahead'),
+    (await atCore.history(channel)).entries.find(({ body }) => body === 'ahead'),
   )
   expect(entry.at).toBeLessThan(Date.now() + dayMs)
   expect(entry.writtenAt).toBeLessThanOrEqual(entry.at)
@@ -162,7 +162,7 @@ test('an edge node whose clock is ninety days ahead changes no time at home, and
   await eventually('it follows again', async () =>
     edge.node.log.includes('replicating from the core', length),
   )
-  await expectMerged(home, edge, channel)
+  await expectMerged(core, edge, channel)
   await eventually('it says so', async () => edge.node.log.includes('Set the clock'))
 })
 
@@ -170,28 +170,28 @@ test('after ninety days away an edge node goes on, and what waited in a session 
   tags: 'full',
 }, async () => {
   const clock = new Clock(join(tempFolder(), 'clock'))
-  await using home = await startNode({ env: clock.env })
-  const channel = await home.newChannel([await home.newPerson({ name: 'anna' })])
-  await using edge = await startEdge(home, { env: clock.env })
+  await using core = await startNode({ env: clock.env })
+  const channel = await core.newChannel([await core.newPerson({ name: 'anna' })])
+  await using edge = await startEdge(core, { env: clock.env })
   await leave(await cutOff(edge, 'anna'), channel, 'long ago')
   clock.jump(90 * dayMs)
   await eventually('the time has passed', () =>
-    home.owner.api.time.confirm.mutate({ at: Date.now() + 90 * dayMs }).catch(() => null),
+    core.owner.api.time.confirm.mutate({ at: Date.now() + 90 * dayMs }).catch(() => null),
   )
-  const anna = await home.signIn('anna')
+  const anna = await core.signIn('anna')
   await anna.api.messages.post.mutate({ channel, text: 'meanwhile' })
   edge.line.repair()
   expect(await setAsideOf(anna, 1)).toEqual(['long ago'])
-  await expectMerged(home, edge, channel)
+  await expectMerged(core, edge, channel)
 })
 
 test('regression: what home has revoked meanwhile wins over what waits, also when its person has another session there', async () => {
-  const home = shared.node
-  const [anna, ben] = [await home.newPerson(), await home.newPerson()]
-  const channel = await home.newChannel([anna, ben])
+  const core = shared.node
+  const [anna, ben] = [await core.newPerson(), await core.newPerson()]
+  const channel = await core.newChannel([anna, ben])
   const edge = await shared.edge()
   const auditEvents = async () =>
-    (await home.owner.api.audit.search.query({ action: 'message.set-aside' })).rows.length
+    (await core.owner.api.audit.search.query({ action: 'message.set-aside' })).rows.length
   const earlierEvents = await auditEvents()
   const stolen = await edge.node.signIn(anna.name)
   const thief = await edge.node.connect(stolen)
@@ -200,11 +200,11 @@ test('regression: what home has revoked meanwhile wins over what waits, also whe
   await leave(thief, channel, 'of a thief')
   await leave(suspended, channel, 'of ben')
   await leave(own, channel, 'of anna')
-  await home.api(stolen.token).auth.logout.mutate()
-  await home.owner.api.people.suspend.mutate({ id: ben.id })
+  await core.api(stolen.token).auth.logout.mutate()
+  await core.owner.api.people.suspend.mutate({ id: ben.id })
   edge.line.repair()
   await own.next('entry', ({ body }) => body === 'of anna')
-  expect(await allAt(home, anna, channel)).toEqual(['of anna'])
+  expect(await allAt(core, anna, channel)).toEqual(['of anna'])
   expect(await setAsideOf(anna, 1)).toEqual(['of a thief'])
   await own.next('pending', ({ body, refused }) => body === 'of ben' && refused === true)
   expect(await auditEvents()).toBe(earlierEvents + 2)
@@ -212,20 +212,20 @@ test('regression: what home has revoked meanwhile wins over what waits, also whe
 
 // It comes last, because it replaces the file's core.
 test('regression: a home that is restored from a backup gives back what a site wrote since, and none of it reaches another channel', async () => {
-  const home = shared.node
-  const [anna, dora, eli] = [await home.newPerson(), await home.newPerson(), await home.newPerson()]
-  const channel = await home.newChannel([anna])
+  const core = shared.node
+  const [anna, dora, eli] = [await core.newPerson(), await core.newPerson(), await core.newPerson()]
+  const channel = await core.newChannel([anna])
   const edge = await shared.edge()
   const [client, doraAtSite] = [await connectAtSite(edge, anna), await edge.node.signIn(dora.name)]
   await client.say(channel, 'in the backup')
-  const { backups } = home.owner.api
+  const { backups } = core.owner.api
   const { secret, ...key } = await newRecoveryKey()
   await backups.setKey.mutate({ version: 0, ...key })
   await backups.create.mutate()
   const { file } = await eventually('the backup', async () => (await backups.list.query()).files[0])
-  const newcomer = await home.newPerson()
-  const later = await home.newChannel([anna, newcomer])
-  const plan = await upload(home, anna, Buffer.from('plan'), { name: 'plan.txt' })
+  const newcomer = await core.newPerson()
+  const later = await core.newChannel([anna, newcomer])
+  const plan = await upload(core, anna, Buffer.from('plan'), { name: 'plan.txt' })
   await client.say(channel, 'after the backup', { files: [plan] })
   const ben = await connectAtSite(edge, newcomer)
   await ben.say(later, 'of a later person')
@@ -238,20 +238,20 @@ test('regression: a home that is restored from a backup gives back what a site w
   await cutLink(edge)
   await leave(client, later, 'waiting')
   await leave(ben, later, 'waiting too')
-  await home.stop()
+  await core.stop()
   const [dataDir, keyFile] = [tempFolder(), join(tempFolder(), 'key')]
   writeFileSync(keyFile, secret, { mode: 0o600 })
   const words = [
     'backup',
     'restore',
-    join(home.dataDir, 'backups', file),
+    join(core.dataDir, 'backups', file),
     '--data',
     dataDir,
     '--key-file',
     keyFile,
   ]
   expect(await holdfast(words)).toMatchObject({ code: 0 })
-  await using restored = await startNode({ dataDir, port: home.port, setUp: false })
+  await using restored = await startNode({ dataDir, port: core.port, setUp: false })
   await restored.start({ signInOwner: true })
   // These get the numbers of the lost person and channels.
   const members = [anna.id, (await restored.newPerson({ name: 'carl' })).id]

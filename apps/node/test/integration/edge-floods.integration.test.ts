@@ -16,17 +16,17 @@ const shared = sharedNode({}, () => ({ env: { HOLDFAST_TRUSTED_PROXIES: '127.0.0
 
 /** A site whose link has a cap, and whose clients come from the address that they name. All tests together stay below the cap. */
 async function cappedSite() {
-  const home = shared.node
-  const anna = await home.newPerson()
-  const channel = await home.newChannel([anna])
+  const core = shared.node
+  const anna = await core.newPerson()
+  const channel = await core.newChannel([anna])
   const edge = await shared.edge()
   // An unknown token could not be looked up once the quota for unauthenticated clients is exhausted.
-  await edge.node.metrics(home.owner)
+  await edge.node.metrics(core.owner)
   const client = await edge.node.connect(anna)
   // The first write after a raised cap refills the quotas.
   for (const text of [hourKb - 1, hourKb]) {
-    await limitLink(home, edge, { text })
-    await settled(home, edge.node)
+    await limitLink(core, edge, { text })
+    await settled(core, edge.node)
     await client.say(channel, 'before')
   }
   const post = async (from: string, path: string, input: object, more: Record<string, string> = {}) => {
@@ -39,7 +39,7 @@ async function cappedSite() {
   const signIn = (from: string, name: string) => post(from, 'auth.login', { name, password: testPassword })
   const before = edge.line.bytes
   const lineBytes = () => edge.line.bytes - before
-  return { home, edge, anna, channel, client, post, signIn, lineBytes }
+  return { home: core, edge, anna, channel, client, post, signIn, lineBytes }
 }
 
 test('regression: unauthenticated clients leave most of the hourly cap to signed-in users', async () => {
@@ -61,7 +61,7 @@ test('regression: unauthenticated clients leave most of the hourly cap to signed
 
 test('regression: lookups of invented tokens stop at the quota, and sessions known at the site continue', async () => {
   const site = await cappedSite()
-  const { home, edge, post, lineBytes } = site
+  const { home: core, edge, post, lineBytes } = site
   const closeOf = async (from: string) => {
     const client = await RawClient.open(edge.node.port, edge.node.ca, {
       headers: { 'x-forwarded-for': from },
@@ -73,7 +73,7 @@ test('regression: lookups of invented tokens stop at the quota, and sessions kno
   const statusOf = (from: string, token = madeUpToken()) =>
     post(from, 'auth.logout', {}, { authorization: `Bearer ${token}` })
   const refusals = async () =>
-    Number(/budget="allLineHour"\} (\d+)/.exec(await edge.node.metrics(home.owner))?.[1])
+    Number(/budget="allLineHour"\} (\d+)/.exec(await edge.node.metrics(core.owner))?.[1])
   const earlierRefusals = await refusals()
   expect(await statusOf('10.0.0.8')).toBe(401)
   const codes: number[] = []
@@ -88,11 +88,11 @@ test('regression: lookups of invented tokens stop at the quota, and sessions kno
 })
 
 test('regression: a token that is bound to networks is not good from elsewhere through an edge node that is within them', async () => {
-  const home = shared.node
-  const channel = await home.newChannel([])
+  const core = shared.node
+  const channel = await core.newChannel([])
   const edge = await shared.edge()
   const networks = ['127.0.0.0/8', '10.1.0.0/16']
-  const { token } = await home.owner.api.tokens.create.mutate({
+  const { token } = await core.owner.api.tokens.create.mutate({
     name: 'ups',
     channels: [channel],
     can: ['post'],

@@ -9,9 +9,9 @@ import { eventually, startNode } from '../harness.ts'
 test('a new node becomes an edge node in its set-up, and lets clients in when the trial of an update is over', async () => {
   const machineRoot = mkdtempSync(join(tmpdir(), 'holdfast-machine-'))
   onTestFinished(() => rmSync(machineRoot, { recursive: true }))
-  await using home = await startNode()
-  const channel = await home.newChannel([await home.newPerson({ name: 'anna' })])
-  const { code } = await home.owner.api.edges.invite.mutate({ name: 'pier' })
+  await using core = await startNode()
+  const channel = await core.newChannel([await core.newPerson({ name: 'anna' })])
+  const { code } = await core.owner.api.edges.invite.mutate({ name: 'pier' })
   await using pier = await startNode({ setUp: false, env: { HOLDFAST_MACHINE_ROOT: machineRoot } })
   const joined = await pier
     .api()

@@ -20,11 +20,11 @@ const shared = sharedFacility()
 const why = 'The core no longer accepts messages from this site'
 
 test('a removed edge node has no key, closes clients and pagers, and serves nothing, also after a restart', async () => {
-  const home = shared.node
-  await changeSettings(home, { deviceApproval: 'auto' })
-  const anna = await home.newPerson()
-  const channel = await home.newChannel([anna])
-  const edge = await addEdge(home, { channels: [channel] })
+  const core = shared.node
+  await changeSettings(core, { deviceApproval: 'auto' })
+  const anna = await core.newPerson()
+  const channel = await core.newChannel([anna])
+  const edge = await addEdge(core, { channels: [channel] })
   const phone = new Phone(edge.node, await anna.api.pagers.add.mutate({ name: 'Phone' }))
   const streams = [await phone.stream(), await phone.socket()]
   const client = await edge.node.connect(anna)
@@ -38,8 +38,8 @@ test('a removed edge node has no key, closes clients and pagers, and serves noth
   }
 
   // Who has stolen its key keeps a second line waiting at the last step.
-  const url = `localhost:${home.port}${edgePath}`
-  const held = new WebSocket(`wss://${url}`, { ca: home.ca })
+  const url = `localhost:${core.port}${edgePath}`
+  const held = new WebSocket(`wss://${url}`, { ca: core.ca })
   const said = on(held, 'message', { close: ['close'] })
   const ended = once(held, 'close')
   const { nonce } = JSON.parse(String((await said.next()).value?.[0]))
@@ -50,7 +50,7 @@ test('a removed edge node has no key, closes clients and pagers, and serves noth
   })
   held.send(JSON.stringify({ t: 'follow', edge: edge.id, version: '0', proof }))
   await said.next()
-  await home.owner.api.edges.remove.mutate({ id: edge.id })
+  await core.owner.api.edges.remove.mutate({ id: edge.id })
   held.send(JSON.stringify({ t: 'place', place: { index: 0, version: '', branch: '', heads: [] } }))
   const webKey = publicKeyText(createKeyPair().publicKey)
   held.send(JSON.stringify({ t: 'certify', n: 1, nodeName: edge.name, addresses: [], webKey }))
@@ -73,16 +73,16 @@ test('a removed edge node has no key, closes clients and pagers, and serves noth
 })
 
 test('regression: a removed edge node serves nothing more and says why; what waited there is carried home for its sender', async () => {
-  const home = shared.node
-  const anna = await home.newPerson()
-  const channel = await home.newChannel([anna])
-  const edge = await addEdge(home, { channels: [channel] })
+  const core = shared.node
+  const anna = await core.newPerson()
+  const channel = await core.newChannel([anna])
+  const edge = await addEdge(core, { channels: [channel] })
   const there = await edge.node.signIn(anna.name)
   const client = await edge.node.connect(there)
   await cutLink(edge)
   client.send({ t: 'send', channel, id: 'before', body: 'before' })
   await client.next('pending', ({ id }) => id === 'before')
-  await home.owner.api.edges.remove.mutate({ id: edge.id })
+  await core.owner.api.edges.remove.mutate({ id: edge.id })
   edge.line.repair()
   const reason = expect.stringContaining(why)
   expect(await client.next('notice', ({ code }) => code === 'quorum')).toMatchObject({ message: reason })
@@ -92,20 +92,20 @@ test('regression: a removed edge node serves nothing more and says why; what wai
   const file = join(tempFolder(), 'stick')
   const courier = courierWith(file)
   expect(await courier('export', edge.node)).toEqual({ entries: 1 })
-  expect(await courier('import', home)).toEqual({ isHome: true, entries: 1, refused: 1 })
+  expect(await courier('import', core)).toEqual({ isHome: true, entries: 1, refused: 1 })
   expect(await anna.api.messages.setAside.query()).toMatchObject([{ body: 'before', node: edge.name }])
   expect(await courier('import', edge.node)).toEqual({ isHome: false, entries: 1, refused: 1 })
 })
 
 /** Regression: a passkey that was shown to an edge node opens sessions only through its link. @returns their tokens */
 async function signInWithPasskey(site: TestEdge, person: Person, otherNodes: TestNode[]): Promise<string[]> {
-  const home = shared.node
+  const core = shared.node
   const device = new SoftPasskey()
   const host = `${site.name}.testbed.internal`
   const page = { origin: `https://${host}` }
   const passkey = device.create(await person.api.factors.newPasskey.mutate({ host }), page)
   await person.api.factors.addPasskey.mutate({ name: 'laptop', passkey })
-  const show = async () => device.show(await home.api().factors.passkeyRequest.mutate({ host }), page)
+  const show = async () => device.show(await core.api().factors.passkeyRequest.mutate({ host }), page)
   const { terminals } = site.node.api()
   const { code, secret, host: named } = await terminals.ask.mutate()
   // The terminal sends its person to the page of the site.
@@ -120,54 +120,54 @@ async function signInWithPasskey(site: TestEdge, person: Person, otherNodes: Tes
     for (const node of otherNodes)
       await expect(node.api().auth.loginWithPasskey.mutate({ factor })).rejects.toThrow('valid only there')
     const { token = '' } = await site.node.api().auth.loginWithPasskey.mutate({ factor })
-    expect(await home.api(token).auth.me.query()).toMatchObject({ personId: person.id })
+    expect(await core.api(token).auth.me.query()).toMatchObject({ personId: person.id })
     tokens.push(token)
   }
   return tokens
 }
 
 test('a lost edge node keeps no passkey session, and its messages are flagged everywhere until the report is withdrawn', async () => {
-  const home = shared.node
-  const [anna, ben] = [await home.newPerson(), await home.newPerson()]
-  const channel = await home.newChannel([anna, ben])
-  const [lost, other] = [await addEdge(home, { channels: [channel] }), await shared.edge()]
-  const tokens = await signInWithPasskey(lost, await home.newPerson(), [home, other.node])
+  const core = shared.node
+  const [anna, ben] = [await core.newPerson(), await core.newPerson()]
+  const channel = await core.newChannel([anna, ben])
+  const [lost, other] = [await addEdge(core, { channels: [channel] }), await shared.edge()]
+  const tokens = await signInWithPasskey(lost, await core.newPerson(), [core, other.node])
   const annaThere = await lost.node.signIn(anna.name)
   const client = await lost.node.connect(annaThere)
   const { at } = await client.say(channel, 'before')
   const { seq } = await client.say(channel, 'of whom?')
   // Also what is asked of home itself.
   await annaThere.api.messages.post.mutate({ channel, text: 'posted, of whom?' })
-  const atHome = await home.connect(ben)
-  await atHome.say(channel, 'at home')
+  const atCore = await core.connect(ben)
+  await atCore.say(channel, 'at home')
   const atOtherSite = await other.node.connect(await other.node.signIn(ben.name))
-  const doubted = async (reader: typeof atHome) =>
+  const doubted = async (reader: typeof atCore) =>
     (await reader.history(channel)).entries
       .filter(({ lostNode }) => lostNode === lost.name)
       .map(({ body }) => body)
-  expect(await doubted(atHome)).toEqual([])
-  const remove = (since: number) => home.owner.api.edges.remove.mutate({ id: lost.id, isLost: true, since })
+  expect(await doubted(atCore)).toEqual([])
+  const remove = (since: number) => core.owner.api.edges.remove.mutate({ id: lost.id, isLost: true, since })
   expect(await remove(at + 1)).toEqual({ marked: 2 })
-  for (const token of tokens) await expect(home.api(token).auth.me.query()).rejects.toThrow('sign in')
-  for (const reader of [atHome, atOtherSite]) {
+  for (const token of tokens) await expect(core.api(token).auth.me.query()).rejects.toThrow('sign in')
+  for (const reader of [atCore, atOtherSite]) {
     expect(await reader.next('entry', ({ kind }) => kind === 'notice')).toMatchObject({ target: seq })
     expect(await doubted(reader)).toEqual(['of whom?', 'posted, of whom?'])
   }
-  expect(await home.owner.api.edges.former.query()).toContainEqual(
+  expect(await core.owner.api.edges.former.query()).toContainEqual(
     expect.objectContaining({ name: lost.name, lostAt: at + 1 }),
   )
   let exported = ''
-  for await (const { text } of exportMessages(home.owner.api, { channel, format: 'csv' })) exported += text
+  for await (const { text } of exportMessages(core.owner.api, { channel, format: 'csv' })) exported += text
   expect(exported.match(new RegExp(`,${lost.name}\r`, 'g'))).toHaveLength(2)
   // As an owner does it in a terminal.
-  const command = await terminal(home, home.owner.name, '--no-device')
+  const command = await terminal(core, core.owner.name, '--no-device')
   const proof = ['--password-file', join(command.configHome, 'password')]
   await command('edge', 'line', other.name, '--files', 'none')
   expect(await command('edge', 'list')).toMatch(/pier +connected/)
   expect(await command('edge', 'remove', lost.name, '--since', 'none', ...proof)).toContain(
     'No messages are flagged',
   )
-  for (const reader of [atHome, atOtherSite]) {
+  for (const reader of [atCore, atOtherSite]) {
     await reader.next('entry', ({ body }) => body.includes('not marked any more'))
     expect(await doubted(reader)).toEqual([])
   }

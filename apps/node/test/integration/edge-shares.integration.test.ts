@@ -28,23 +28,23 @@ beforeAll(async () => {
  * A link counts the traffic of the last hour, so the tests that need room below the cap come first or get a new edge node.
  */
 async function siteWith({ capKb = hourKb as number | null, isNew = false } = {}) {
-  const home = shared.node
-  const [mallory, anna, ben] = [await home.newPerson(), await home.newPerson(), await home.newPerson()]
-  const channel = await home.newChannel([mallory, anna, ben])
-  const { groups } = home.owner.api
+  const core = shared.node
+  const [mallory, anna, ben] = [await core.newPerson(), await core.newPerson(), await core.newPerson()]
+  const channel = await core.newChannel([mallory, anna, ben])
+  const { groups } = core.owner.api
   const group = isNew ? (await groups.create.mutate({ name: uniqueName('crew') })).id : crew
   await groups.addMembers.mutate({ id: group, members: [mallory.id, anna.id] })
-  const edge = isNew ? await addEdge(home, { groups: [group], env }) : await shared.edge()
-  const bound = (text: number | null) => limitLink(home, edge, { text })
+  const edge = isNew ? await addEdge(core, { groups: [group], env }) : await shared.edge()
+  const bound = (text: number | null) => limitLink(core, edge, { text })
   const refusals = async (budget: string) =>
-    Number(new RegExp(`budget="${budget}"} (\\d+)`).exec(await edge.node.metrics(home.owner))?.[1])
+    Number(new RegExp(`budget="${budget}"} (\\d+)`).exec(await edge.node.metrics(core.owner))?.[1])
   // This also looks up the owner's token, which is impossible once the quota for unauthenticated clients is exhausted.
   const earlier = { lineCalls: await refusals('lineCalls'), allLineHour: await refusals('allLineHour') }
   await bound(capKb)
   const [hers, annas, bens] = [
     await edge.node.connect(mallory),
     await edge.node.connect(anna),
-    await home.connect(ben),
+    await core.connect(ben),
   ]
   // Its answer comes behind the bound.
   await annas.say(channel, 'before')
@@ -64,14 +64,27 @@ async function siteWith({ capKb = hourKb as number | null, isNew = false } = {})
   const expectOthersGoOn = async (budget: keyof typeof earlier | null) => {
     // It may be `pending` before, when home is slow.
     await annas.say(channel, 'from the site')
-    await (await home.connect(ben)).say(channel, 'from home')
+    await (await core.connect(ben)).say(channel, 'from home')
     await annas.next('entry', ({ body }) => body === 'from home')
     await edge.node.api(anna.token).messages.post.mutate({ channel, text: 'by a call' })
     expect(edge.line.bytes - before).toBeLessThan(hourBytes / 2)
     if (budget) expect(await refusals(budget)).toBeGreaterThan(earlier[budget])
   }
   const isOverQuota = async () => (await refusals('lineCalls')) > earlier.lineCalls
-  return { home, edge, mallory, ben, channel, hers, annas, bens, bound, call, isOverQuota, expectOthersGoOn }
+  return {
+    home: core,
+    edge,
+    mallory,
+    ben,
+    channel,
+    hers,
+    annas,
+    bens,
+    bound,
+    call,
+    isOverQuota,
+    expectOthersGoOn,
+  }
 }
 
 /** Whether an entry was stored, waits at the site, or was refused. */
@@ -119,10 +132,10 @@ test('regression: large answers, asked for 6 at a time as a browser does, do not
   tags: 'full',
 }, async () => {
   const site = await siteWith({ isNew: true })
-  const { home, mallory, call } = site
-  const archive = await home.newChannel([mallory])
-  const atHome = await home.connect(mallory)
-  for (let i = 0; i < 4; i++) await atHome.say(archive, 'a'.repeat(30_000))
+  const { home: core, mallory, call } = site
+  const archive = await core.newChannel([mallory])
+  const atCore = await core.connect(mallory)
+  for (let i = 0; i < 4; i++) await atCore.say(archive, 'a'.repeat(30_000))
   const page = () => call('/api/v1/messages.page', { channel: archive })
   for (let i = 0; i < 5; i++) await Promise.all(times(6, page))
   expect(await page()).toBe(429)
@@ -169,8 +182,8 @@ test.each([false, true])(
   "one member's messages wait beyond her quota in order, and other channels continue (outage: %s)",
   async (isCut) => {
     const site = await siteWith({ isNew: isCut })
-    const { home, edge, mallory, hers, annas, ben } = site
-    const channel = await home.newChannel([mallory, ben])
+    const { home: core, edge, mallory, hers, annas, ben } = site
+    const channel = await core.newChannel([mallory, ben])
     await hers.next('channel', (frame) => frame.channel.id === channel)
     if (isCut) await cutLink(edge)
     // A short one would fit where a long one before it did not.
@@ -190,7 +203,7 @@ test.each([false, true])(
     await annas.say(site.channel, 'behind the bound')
     hers.send({ t: 'send', channel, id: 'last', body: 'm120 last' })
     await hers.next('ack', ({ id }) => id === 'last')
-    const stored = (await bodiesAt(home, ben, channel)).map((each) => each.replace(/^\d+ /, ''))
+    const stored = (await bodiesAt(core, ben, channel)).map((each) => each.replace(/^\d+ /, ''))
     expect(stored).toEqual([...bodies, 'm120 last'])
   },
 )
@@ -209,9 +222,9 @@ test('regression: many short edits do not each come back with the text of a long
 
 test("an exhausted quota raises alerts, and a program's alarms for an unreplicated channel pass it", async () => {
   const site = await siteWith({ capKb: null })
-  const { home, ben, annas, call, bound } = site
-  const { tokens, alerts } = home.owner.api
-  const channel = await home.newChannel([ben])
+  const { home: core, ben, annas, call, bound } = site
+  const { tokens, alerts } = core.owner.api
+  const channel = await core.newChannel([ben])
   const { token } = await tokens.create.mutate({ name: 'ups', channels: [channel], can: ['post'] })
   const quotaAlerts = async () =>
     (await alerts.list.query()).alerts.flatMap(({ code }) => (code.startsWith('link-') ? code : [])).sort()
@@ -232,7 +245,7 @@ test("an exhausted quota raises alerts, and a program's alarms for an unreplicat
   expect(await call(hook, { text: 'routine' }, token)).toBe(503)
   expect(await call(`${hook}?ack=60m`, { text: 'large', padding: noise(300_000) }, token)).toBe(413)
   expect(await call(`${hook}?ack=60m`, { text: 'no token' }, null)).toBe(401)
-  expect(await bodiesAt(home, ben, channel)).toHaveLength(urgent.length)
+  expect(await bodiesAt(core, ben, channel)).toHaveLength(urgent.length)
 
   await bound(null)
   await expect.poll(quotaAlerts).toEqual([])
@@ -240,15 +253,15 @@ test("an exhausted quota raises alerts, and a program's alarms for an unreplicat
 
 test('a backfill stops at the hourly cap, urgent messages pass both ways, and it ends when the cap is removed', async () => {
   const site = await siteWith({ capKb: null })
-  const { home, edge, mallory, ben, channel, hers, annas, bens, bound } = site
-  const history = await home.newChannel([ben], 'open')
+  const { home: core, edge, mallory, ben, channel, hers, annas, bens, bound } = site
+  const history = await core.newChannel([ben], 'open')
   for (let i = 0; i < 20; i++)
     await bens.say(history, noise(30_000), { priority: i === 18 ? 'urgent' : 'normal' })
   await bens.say(history, 'the last one')
   // The site has heard from the core since, so that urgent message is history.
   await annas.say(channel, 'later')
   const sentKb = async () =>
-    ((await home.owner.api.edges.list.query()).find(({ id }) => id === edge.id)?.sent?.text ?? 0) / 1024
+    ((await core.owner.api.edges.list.query()).find(({ id }) => id === edge.id)?.sent?.text ?? 0) / 1024
   const capKb = Math.ceil(await sentKb()) + 50
   await bound(capKb)
   await mallory.api.channels.join.mutate({ id: history })
@@ -260,5 +273,5 @@ test('a backfill stops at the hourly cap, urgent messages pass both ways, and it
 
   await bound(null)
   await hers.next('entry', ({ body }) => body === 'the last one')
-  expect(await bodiesAt(edge.node, mallory, history)).toEqual(await bodiesAt(home, mallory, history))
+  expect(await bodiesAt(edge.node, mallory, history)).toEqual(await bodiesAt(core, mallory, history))
 })

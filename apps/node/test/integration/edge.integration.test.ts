@@ -28,8 +28,8 @@ const shared = sharedNode({ policy: { deviceApproval: 'auto' }, flags: ['--publi
 
 // It comes first, because the edge node's own attempts would count for the same address.
 test('regression: a line that has not shown whose it is gets little: few of an address, and few bytes', async () => {
-  const home = shared.node
-  const dial = () => new WebSocket(`wss://localhost:${home.port}${edgePath}`, { ca: home.ca })
+  const core = shared.node
+  const dial = () => new WebSocket(`wss://localhost:${core.port}${edgePath}`, { ca: core.ca })
   const closed = (line: WebSocket) => once(line, 'close').then(([code]) => code)
   // A line is closed without a word until home has seen the end of another one.
   const greeted = () =>
@@ -51,30 +51,30 @@ test('regression: a line that has not shown whose it is gets little: few of an a
     // They have room again when home knows that these have gone, and its log says so once.
   ;(await greeted()).terminate()
   await shared.edge()
-  await eventually('a later line of the log', async () => home.log.includes('edge node connected'))
-  expect(home.log.match(/an edge node could not connect/g)).toHaveLength(1)
+  await eventually('a later line of the log', async () => core.log.includes('edge node connected'))
+  expect(core.log.match(/an edge node could not connect/g)).toHaveLength(1)
 })
 
 test('a session that ends at home ends at the edge', async () => {
-  const home = shared.node
-  const anna = await home.newPerson()
+  const core = shared.node
+  const anna = await core.newPerson()
   const client = await connectAtSite(await shared.edge(), anna)
-  await home.owner.api.people.endSessions.mutate({ id: anna.id })
+  await core.owner.api.people.endSessions.mutate({ id: anna.id })
   expect((await client.closed).code).toBe(4403)
 })
 
 test('clients at an edge node stay connected when home restarts, and are cut when it may have lost something', async () => {
-  const home = shared.node
-  const anna = await home.newPerson()
-  const channel = await home.newChannel([anna])
+  const core = shared.node
+  const anna = await core.newPerson()
+  const channel = await core.newChannel([anna])
   const edge = await shared.edge()
   const client = await connectAtSite(edge, anna)
   await client.say(channel, 'before')
-  await home.restart()
+  await core.restart()
   expect(await client.next('branch')).toMatchObject({ branch: expect.any(String) })
   await client.say(channel, 'after')
-  await home.kill('SIGKILL')
-  await home.startAgain()
+  await core.kill('SIGKILL')
+  await core.startAgain()
   expect(await client.closed).toMatchObject({
     code: closeCodes.shuttingDown,
     reason: 'the timeline changed',
@@ -82,10 +82,10 @@ test('clients at an edge node stay connected when home restarts, and are cut whe
 })
 
 test('a courier carries messages both ways in a file, twice as well as once, and in any order', async () => {
-  const home = shared.node
-  const [anna, ben] = [await home.newPerson(), await home.newPerson()]
-  const carl = await home.newPerson()
-  const channel = await home.newChannel([anna, ben, carl])
+  const core = shared.node
+  const [anna, ben] = [await core.newPerson(), await core.newPerson()]
+  const carl = await core.newPerson()
+  const channel = await core.newChannel([anna, ben, carl])
   const edge = await shared.edge()
   const there = await edge.node.signIn(anna.name)
   const client = await edge.node.connect(there)
@@ -97,10 +97,10 @@ test('a courier carries messages both ways in a file, twice as well as once, and
   writer.send({ t: 'send', channel, id: 'carried', body: 'carried' })
   await writer.next('pending', ({ id }) => id === 'carried')
   await leaving.api.auth.logout.mutate()
-  const atHome = await home.connect(ben)
-  await atHome.say(channel, 'from home')
-  const author = await home.connect(anna)
-  for (const each of [reader, atHome]) {
+  const atCore = await core.connect(ben)
+  await atCore.say(channel, 'from home')
+  const author = await core.connect(anna)
+  for (const each of [reader, atCore]) {
     each.send({ t: 'mark', channel, delivered: 1, read: 1 })
     await each.next('marks')
   }
@@ -108,20 +108,20 @@ test('a courier carries messages both ways in a file, twice as well as once, and
   const courier = courierWith(file)
   expect(await courier('export', edge.node)).toEqual({ entries: 1 })
   copyFileSync(file, `${file}.first`)
-  expect(await courier('import', home)).toEqual({ isHome: true, entries: 1, refused: 0 })
-  await expect(home.api(leaving.token).auth.me.query()).rejects.toMatchObject({ code: 'session-ended' })
-  expect(await atHome.next('entry', ({ body }) => body === 'carried')).toMatchObject({ from: anna.id })
+  expect(await courier('import', core)).toEqual({ isHome: true, entries: 1, refused: 0 })
+  await expect(core.api(leaving.token).auth.me.query()).rejects.toMatchObject({ code: 'session-ended' })
+  expect(await atCore.next('entry', ({ body }) => body === 'carried')).toMatchObject({ from: anna.id })
   // Receipts are committed a moment after the import, and only while their reader is a member.
   await author.next('marks', ({ person }) => person === carl.id)
   expect(await courier('import', edge.node)).toMatchObject({ isHome: false, entries: 1 })
   await client.next('entry', ({ body }) => body === 'carried')
   copyFileSync(`${file}.first`, file)
-  await courier('import', home)
+  await courier('import', core)
   copyFileSync(file, `${file}.older`)
   // A later answer to the same file takes somebody out of the channel; the older one comes after it.
-  await home.owner.api.channels.removeMembers.mutate({ id: channel, members: [carl.id] })
+  await core.owner.api.channels.removeMembers.mutate({ id: channel, members: [carl.id] })
   copyFileSync(`${file}.first`, file)
-  await courier('import', home)
+  await courier('import', core)
   await courier('import', edge.node)
   await courierWith(`${file}.older`)('import', edge.node)
   expect(JSON.stringify(await there.api.channels.get.query({ id: channel }))).not.toContain(carl.id)
@@ -130,14 +130,14 @@ test('a courier carries messages both ways in a file, twice as well as once, and
   edge.line.repair()
   await client.next('notice', ({ code, level }) => code === 'home' && level === 'info')
   const expected = ['1 connected', '2 from home', '3 carried']
-  expect(await bodiesAt(home, ben, channel)).toEqual(expected)
+  expect(await bodiesAt(core, ben, channel)).toEqual(expected)
   expect(await bodiesAt(edge.node, anna, channel)).toEqual(expected)
 })
 
 test('regression: who signs out while the line is cut is out at once, and at home as soon as it has what they wrote', async () => {
-  const home = shared.node
-  const anna = await home.newPerson()
-  const channel = await home.newChannel([anna])
+  const core = shared.node
+  const anna = await core.newPerson()
+  const channel = await core.newChannel([anna])
   const edge = await shared.edge()
   const there = await edge.node.signIn(anna.name)
   const client = await edge.node.connect(there)
@@ -147,12 +147,12 @@ test('regression: who signs out while the line is cut is out at once, and at hom
   await there.api.auth.logout.mutate()
   expect((await client.closed).code).toBe(closeCodes.revoked)
   edge.line.repair()
-  const atHome = await home.connect(anna)
+  const atCore = await core.connect(anna)
   await eventually('home has the message', async () =>
-    (await atHome.history(channel)).entries.some(({ body }) => body === 'last'),
+    (await atCore.history(channel)).entries.some(({ body }) => body === 'last'),
   )
   await eventually('home has ended the session', () =>
-    home
+    core
       .api(there.token)
       .auth.me.query()
       .then(
@@ -163,9 +163,9 @@ test('regression: who signs out while the line is cut is out at once, and at hom
 })
 
 test('while the line is cut a member signs in on a device that home knows, and what they write goes home', async () => {
-  const home = shared.node
-  const anna = await home.newPerson()
-  const channel = await home.newChannel([anna])
+  const core = shared.node
+  const anna = await core.newPerson()
+  const channel = await core.newChannel([anna])
   const edge = await shared.edge()
   const deviceKey = await deviceKeyOf(await generateKeyPair({ extractable: false }))
   const signIn = (enrolled: boolean) =>
@@ -188,7 +188,7 @@ test('while the line is cut a member signs in on a device that home knows, and w
   await pending
   // Nobody else can, and nobody without the device.
   await expect(edge.node.signIn(anna.name)).rejects.toThrow('link to the core is down')
-  await expect(edge.node.signIn(home.owner.name)).rejects.toThrow('the link is restored')
+  await expect(edge.node.signIn(core.owner.name)).rejects.toThrow('the link is restored')
   await eventually('the client knows that one message waits', async () => client.home?.waiting === 1)
   expect(client.home).toMatchObject({ isConnected: false, signInUntil: expect.any(Number) })
   // What the device has not signed may be the edge's own invention.
@@ -205,26 +205,26 @@ test('while the line is cut a member signs in on a device that home knows, and w
   void unsigned.send(channel, 'unsigned').catch(() => {})
   await kept
   edge.line.repair()
-  const atHome = await home.connect(anna)
-  const isAtHome = async (text: string) =>
-    (await atHome.history(channel)).entries.some(({ body }) => body === text)
-  await eventually('the message is at home', () => isAtHome('written while cut off'))
+  const atCore = await core.connect(anna)
+  const isAtCore = async (text: string) =>
+    (await atCore.history(channel)).entries.some(({ body }) => body === text)
+  await eventually('the message is at home', () => isAtCore('written while cut off'))
   await eventually('the session of the site ends', async () => client.state === 'stopped')
   await eventually('the other one is set aside', async () =>
     (await anna.api.messages.setAside.query()).some(({ body }) => body === 'unsigned'),
   )
-  expect(await isAtHome('unsigned')).toBe(false)
+  expect(await isAtCore('unsigned')).toBe(false)
 })
 
 test('with the line cut at any byte and both sides killed meanwhile, nothing is lost or doubled, in one order for all', async () => {
   const random = randomFrom(seedOr(1))
-  const home = shared.node
-  const people = [await home.newPerson(), await home.newPerson(), await home.newPerson()]
-  const channel = await home.newChannel(people)
+  const core = shared.node
+  const people = [await core.newPerson(), await core.newPerson(), await core.newPerson()]
+  const channel = await core.newChannel(people)
   const edge = await shared.edge()
   const [first, second, third] = people
   const clients: Client[] = [
-    home.sdk(first!),
+    core.sdk(first!),
     edge.node.sdk(await edge.node.signIn(second!.name)),
     edge.node.sdk(await edge.node.signIn(third!.name)),
   ]
@@ -235,7 +235,7 @@ test('with the line cut at any byte and both sides killed meanwhile, nothing is 
       // Within a handshake, or within what is said after it.
       edge.line.cutAfter(random(rounds % 2 === 0 ? 12_000 : 3_000))
       await sleep(random(500))
-      const killed = { 3: edge.node, 7: home, 10: edge.node }[rounds % 12]
+      const killed = { 3: edge.node, 7: core, 10: edge.node }[rounds % 12]
       await killed?.kill('SIGKILL')
       await killed?.startAgain()
       await sleep(random(300))
@@ -256,26 +256,26 @@ test('with the line cut at any byte and both sides killed meanwhile, nothing is 
   })
   const [counts] = await Promise.all([Promise.all(talking), cutting()])
   edge.line.repair()
-  const stored = (await bodiesAt(home, first!, channel)).map((each) => each.split(' ').slice(1).map(Number))
+  const stored = (await bodiesAt(core, first!, channel)).map((each) => each.split(' ').slice(1).map(Number))
   for (const [who, count] of counts.entries())
     expect(stored.filter(([sender]) => sender === who).map(([, i]) => i)).toEqual(
       Array.from({ length: count }, (_, i) => i),
     )
-  await expectMerged(home, edge, channel)
+  await expectMerged(core, edge, channel)
 })
 
 test('who asks for a place as an edge node needs a code first, and gets nobody else’s name', async () => {
-  const home = shared.node
-  const invite = (name: string) => home.owner.api.edges.invite.mutate({ name })
+  const core = shared.node
+  const invite = (name: string) => core.owner.api.edges.invite.mutate({ name })
   const [{ code }] = [await invite('quay'), await invite('dock')]
   // However they are written.
   const addresses = ['node1.local', 'NODE1.Testbed.internal', 'testbed.internal.', 'fd00:0::7']
   const join = (secret: string, version = ownVersion) =>
-    home.owner.api.edges.join.mutate({
+    core.owner.api.edges.join.mutate({
       ...{ secret, key: 'k'.repeat(43), version, nodeName: 'dock', addresses },
       webKey: publicKeyText(createKeyPair().publicKey),
     })
-  const index = async () => (await home.owner.api.cluster.status.query()).members[0]?.index ?? 0
+  const index = async () => (await core.owner.api.cluster.status.query()).members[0]?.index ?? 0
   const [guesses, before] = [30, await index()]
   for (let i = 0; i < guesses; i++)
     await expect(join(`a guess of many ${i}`)).rejects.toMatchObject({ code: 'wrong-code' })

@@ -36,7 +36,7 @@ test('after the barrier, a site has the core’s writes, and both have the queue
   await settled(node, edge.node)
   const atSite = await edge.node.connect(await edge.node.signIn(anna.name))
   edge.line.cut()
-  await atSite.next('notice', ({ home }) => home?.isConnected === false)
+  await atSite.next('notice', ({ home: core }) => core?.isConnected === false)
   atSite.send({ t: 'send', id: 'queued', channel, body: 'barrier from the site' })
   await atSite.next('pending')
   await (await node.connect(anna)).say(channel, 'barrier from the core')

@@ -214,7 +214,7 @@ test('an edge node gets both, and keeps them during an outage', {
 
   site.line.cut()
   const client = await site.node.connect(there)
-  await client.next('notice', ({ home }) => home?.isConnected === false)
+  await client.next('notice', ({ home: coreNode }) => coreNode?.isConnected === false)
   expect([await profileOf(there, bo), (await profileOf(there, cy))?.status]).toEqual([after, status])
   expect((await getPicture(site.node, after.picture, there)).status).toBe(200)
   expect((await there.api.channels.directGroup.mutate({ people: ['cy', 'bo'] })).id).toBe(id)

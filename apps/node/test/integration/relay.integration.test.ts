@@ -4,17 +4,17 @@ import { eventually, startNode } from '../harness.ts'
 import { holdfast } from '../node-process.ts'
 
 test('people use home through a relay, which has no certificate to read along with', async () => {
-  await using home = await startNode()
-  const anna = await home.newPerson({ name: 'anna' })
-  const channel = await home.newChannel([anna])
-  await using relay = await startEdge(home, { name: 'gate', isRelay: true })
+  await using core = await startNode()
+  const anna = await core.newPerson({ name: 'anna' })
+  const channel = await core.newChannel([anna])
+  await using relay = await startEdge(core, { name: 'gate', isRelay: true })
   // Clients meet home itself.
-  expect(relay.node.ca).toBe(home.ca)
-  const atHome = await home.connect(anna)
+  expect(relay.node.ca).toBe(core.ca)
+  const atCore = await core.connect(anna)
   const client = await relay.node.connect(await relay.node.signIn('anna'))
   await client.say(channel, 'through the relay')
-  await atHome.next('entry', ({ body }) => body === 'through the relay')
-  const { edges, topology } = home.owner.api
+  await atCore.next('entry', ({ body }) => body === 'through the relay')
+  const { edges, topology } = core.owner.api
   expect(await edges.list.query()).toMatchObject([{ name: 'gate', isRelay: true, state: 'connected' }])
   const { nodes, paths } = await topology.test.mutate()
   expect(nodes).toMatchObject([{ kind: 'member' }, { kind: 'relay', name: 'gate', state: 'online' }])

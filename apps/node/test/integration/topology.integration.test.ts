@@ -7,12 +7,12 @@ import { sharedNode } from '../shared-facility.ts'
 const shared = sharedNode()
 
 test('an edge node tells what it reaches, and of one that is cut off it is known what waits for it', async () => {
-  const home = shared.node
-  const anna = await home.newPerson({ name: 'anna' })
-  const channel = await home.newChannel([anna])
-  const { topology } = home.owner.api
+  const core = shared.node
+  const anna = await core.newPerson({ name: 'anna' })
+  const channel = await core.newChannel([anna])
+  const { topology } = core.owner.api
   expect(await topology.test.mutate()).toMatchObject({ nodes: [{ kind: 'member' }], paths: [], nftables: [] })
-  await using edge = await startEdge(home)
+  await using edge = await startEdge(core)
   const { nodes, paths } = await topology.test.mutate()
   const [member] = nodes
   expect(nodes).toMatchObject([
@@ -34,7 +34,7 @@ test('an edge node tells what it reaches, and of one that is cut off it is known
   ])
   edge.line.cut()
   await eventually('home notices', async () => (await topology.get.query()).nodes[1]?.state === 'cut')
-  const client = await home.connect(anna)
+  const client = await core.connect(anna)
   for (const body of ['one', 'two', 'three']) await client.say(channel, body)
   const after = await topology.get.query()
   expect(after.nodes[1]).toMatchObject({ waiting: { atHome: 3 }, follows: null, delayMs: null })
@@ -63,8 +63,8 @@ test('members try every port that they need, also when too few are there to deci
 })
 
 test('two who arrange the nodes do not overwrite each other, and a picture is one', async () => {
-  const home = shared.node
-  const { topology } = home.owner.api
+  const core = shared.node
+  const { topology } = core.owner.api
   const change = {
     version: 0,
     places: { n_1: [0.5, 1] as [number, number] },

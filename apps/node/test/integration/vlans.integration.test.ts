@@ -165,11 +165,11 @@ test('clients use home through a relay and an edge node, past a firewall that ha
     return code === 0 && stdout.includes('10.10.0.2') && stdout.includes('10.31.0.2')
   })
 
-  const toHome = ['10.20.0.5 10.10.0.2 tcp 7443', '10.30.0.2 10.10.0.2 tcp 7443']
+  const toCore = ['10.20.0.5 10.10.0.2 tcp 7443', '10.30.0.2 10.10.0.2 tcp 7443']
   const beacons = ['10.30.0.2 10.10.0.2 udp 7447']
   const tried = '10.20.0.10 10.10.0.2 tcp 7443'
-  const listed = new Set([...toHome, ...beacons, tried, '10.20.0.10 10.20.0.5 tcp 7443'])
+  const listed = new Set([...toCore, ...beacons, tried, '10.20.0.10 10.20.0.5 tcp 7443'])
   const seen = [...(await site.seen('router', 'inet')), ...(await site.seen('switch', 'bridge'))]
-  expect(seen).toEqual(expect.arrayContaining(toHome))
+  expect(seen).toEqual(expect.arrayContaining(toCore))
   expect(seen.filter((packet) => !listed.has(packet))).toEqual([])
 })

@@ -18,11 +18,11 @@ export async function urgentBesideFile(plan: {
   loss?: number
 }): Promise<SiteReport> {
   await using lab = await Lab.create({ nodes: 2 })
-  const home = new LabNode(lab, 'hf1')
+  const core = new LabNode(lab, 'hf1')
   // The download must cross the link.
   const site = new LabNode(lab, 'hf2', { flags: ['--file-cache-mb', '0'] })
-  await home.initialize({ facility: 'Testbed', admin: person.name, password: person.password })
-  await home.start()
+  await core.initialize({ facility: 'Testbed', admin: person.name, password: person.password })
+  await core.start()
   const env = { XDG_CONFIG_HOME: join(lab.folder, 'config') }
   const said = async (node: LabNode, ...words: string[]) => {
     const done = await node.holdfast(words, env)
@@ -35,11 +35,11 @@ export async function urgentBesideFile(plan: {
     return path
   }
   const credentials = ['--user', person.name, '--password-file', file('password', person.password)]
-  await said(home, 'login', '--url', home.url, '--ca', file('ca.pem', home.ca), ...credentials, '--no-device')
-  const { code } = JSON.parse(await said(home, 'edge', 'invite', 'pier', '--json')) as { code: string }
+  await said(core, 'login', '--url', core.url, '--ca', file('ca.pem', core.ca), ...credentials, '--no-device')
+  const { code } = JSON.parse(await said(core, 'edge', 'invite', 'pier', '--json')) as { code: string }
   const words = ['--code-file', file('code', code), '--data', site.dataDir, '--node', 'pier']
   await said(site, 'edge', 'join', ...words)
-  if (plan.delayMs) await lab.delay(site.host, home.host, plan.delayMs, [7443])
+  if (plan.delayMs) await lab.delay(site.host, core.host, plan.delayMs, [7443])
   await site.start()
   const client = lab.spawn(site.host, [pinnedNode, program])
   const lines = createInterface({ input: client.stdout! })[Symbol.asyncIterator]()
@@ -49,7 +49,7 @@ export async function urgentBesideFile(plan: {
     if (line.done) throw new Error(`the client at the site has ended\n${site.log.slice(-4000)}`)
     return line.value
   }
-  say(JSON.stringify({ url: site.url, ca: home.ca, person, bytes: plan.bytes } satisfies SitePlan))
+  say(JSON.stringify({ url: site.url, ca: core.ca, person, bytes: plan.bytes } satisfies SitePlan))
   await told()
   await lab.narrow(site.host, plan.kbits)
   if (plan.loss) await lab.lose(site.host, plan.loss)

@@ -5,7 +5,7 @@
  * resolves when the node has stored the message, and is repeated with the same id until then.
  */
 
-import type { ChannelState, ClientFrame, Entry, HomeLine, ServerFrame } from '../contract/frames.ts'
+import type { ChannelState, ClientFrame, CoreLinkState, Entry, ServerFrame } from '../contract/frames.ts'
 import { ClientEmitter } from './client-emitter.ts'
 import type {
   ChangeOptions,
@@ -56,7 +56,7 @@ export class Client {
   readonly signatures = new Signatures((frame) => this.write(frame))
   #person: ReadyFrame['person'] | null = null
   #device: string | null = null
-  #home: HomeLine | null = null
+  #coreLink: CoreLinkState | null = null
   #watch: Extract<ClientFrame, { t: 'watch' }> = { t: 'watch', presence: false }
   #presence: 'online' | 'away' = 'online'
   #stopped: ConnectionStoppedError | null = null
@@ -215,8 +215,8 @@ export class Client {
   }
 
   /** Of an edge node that the client is connected to: how its line to the facility is. Null elsewhere. */
-  get home(): HomeLine | null {
-    return this.#home
+  get home(): CoreLinkState | null {
+    return this.#coreLink
   }
 
   /** The branch on which `positions` are; null before the first `ready`. */
@@ -280,7 +280,7 @@ export class Client {
   }
 
   #ready(frame: ReadyFrame): void {
-    this.#home = frame.home ?? null
+    this.#coreLink = frame.home ?? null
     this.#person = frame.person
     this.#device = frame.device
     this.#inbox.ready(frame)
@@ -332,7 +332,7 @@ export class Client {
         this.#events.publish('presence', frame.people)
         return
       case 'notice':
-        if (frame.home !== undefined) this.#home = frame.home
+        if (frame.home !== undefined) this.#coreLink = frame.home
         if (frame.level === 'info' && (frame.code === 'quorum' || frame.code === 'disk')) {
           this.#connection.quorumBack()
           this.#sender.pump.begin()

@@ -226,7 +226,7 @@ export interface PresenceState {
 }
 
 /** The line of an edge node to the facility. Times are milliseconds since 1970. */
-export const homeLineSchema = z.object({
+export const coreLinkStateSchema = z.object({
   isConnected: z.boolean(),
   /** Since when it is so; absent when it never was since the node's start. */
   since: z.number().exactOptional(),
@@ -237,7 +237,7 @@ export const homeLineSchema = z.object({
   /** While it is cut: until when members can sign in at the site. */
   signInUntil: z.number().exactOptional(),
 })
-export type HomeLine = z.infer<typeof homeLineSchema>
+export type CoreLinkState = z.infer<typeof coreLinkStateSchema>
 
 /** The `error` of a tRPC response. */
 export interface QueryError {
@@ -292,7 +292,7 @@ export type ServerFrame =
       /** Addresses of all members of the cluster, `https://host:port`; absent where there is none. */
       nodes?: string[]
       /** At an edge node. */
-      home?: HomeLine
+      home?: CoreLinkState
     }
   /** An entry that waits at this node, whose line to the facility is cut, with the time when it was written; to its sender it says that it is kept. */
   | ({
@@ -343,7 +343,7 @@ export type ServerFrame =
       message: string
       /** `message` as an ID with values, for translation. */
       text?: NodeText
-      home?: HomeLine
+      home?: CoreLinkState
     }
   | {
       t: 'error'

@@ -1,6 +1,6 @@
 /** The state of a node: views, and the service behind the procedures. */
 import * as z from 'zod'
-import { homeLineSchema } from './frames.ts'
+import { coreLinkStateSchema } from './frames.ts'
 import { optionalNodeText } from './node-text-schema.ts'
 import { optionalTexts } from './texts-schema.ts'
 
@@ -90,7 +90,7 @@ export const statusViewSchema = z.object({
   alerts: z.array(alertSchema),
   pace: paceSchema,
   /** Of an edge node: how its line to the facility is. It knows nothing of the audit log, files and backups. */
-  home: homeLineSchema.exactOptional(),
+  home: coreLinkStateSchema.exactOptional(),
   sample: liveSampleSchema,
   /** The newest samples, oldest first, one a second, at most 300. */
   history: z.array(liveSampleSchema),

@@ -134,7 +134,7 @@ function Unsent({ count, hasHelp }: { count: number; hasHelp: boolean }) {
 
 function OwnRequest({ reveal }: { reveal: () => void }) {
   const open = useOpen()
-  const isOutage = useLiveOr(false, ({ home }) => home?.isConnected === false)
+  const isOutage = useLiveOr(false, ({ coreLink: home }) => home?.isConnected === false)
   const alarm = useAlarms(({ all }) => all.find(hasAskedForHelp))
   const taker = alarm?.helpTakenBy
   const show = (url: string) => {

@@ -31,7 +31,7 @@ export function DutyPage({ onBack }: { onBack: () => void }) {
   const { roles, isLoaded, error } = useDutyRoles()
   const wanted = usePageQuery().get('role')
   const role = roles.find(({ id, handle }) => id === wanted || handle === wanted)
-  const isOutage = useLive(({ home }) => home?.isConnected === false)
+  const isOutage = useLive(({ coreLink: home }) => home?.isConnected === false)
   return (
     <>
       <header className={layout.top}>

@@ -56,7 +56,7 @@ function Confirmation({ template, onClose }: { template: AlarmTemplateView; onCl
   const { name, channel, channelName, text, ack, priority, recipients } = template
   const messaging = useMessaging()
   const isConnected = useLive((state) => state.link.state === 'live')
-  const isOutage = useLive((state) => state.home?.isConnected === false)
+  const isOutage = useLive((state) => state.coreLink?.isConnected === false)
   const [isArmed, setArmed] = useState(false)
   useEffect(() => {
     const timer = setTimeout(() => setArmed(true), armMs)

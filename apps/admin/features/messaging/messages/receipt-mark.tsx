@@ -129,7 +129,7 @@ interface PopupProps {
 }
 
 function ReceiptPopup({ counts, tabIndex, names }: PopupProps) {
-  const isAtEdge = useLive((state) => state.home !== null)
+  const isAtEdge = useLive((state) => state.coreLink !== null)
   const text = receiptText(counts, isAtEdge)
   const audience = counts.read + counts.delivered + counts.waiting
   const allRead = audience > 0 && counts.read === audience

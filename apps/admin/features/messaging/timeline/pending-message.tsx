@@ -24,7 +24,7 @@ import { MessageTools } from './tools.tsx'
 const waitsOnDevice = t`Queued on this device until the connection is restored`
 /** Where a message is that the node keeps. */
 const useWaitsHere = () =>
-  useLive((state) => state.home?.refused) === undefined
+  useLive((state) => state.coreLink?.refused) === undefined
     ? t`Queued at this site until the link is restored`
     : t`Queued at this site until an administrator transfers it to the core`
 

@@ -55,8 +55,10 @@ const small = { width: 150, height: 48 }
 
 /** Networks that no member is in say more of where an edge node stands. */
 export function networkOf(node: TopologyNode, nodes: readonly TopologyNode[]): string {
-  const home = new Set(nodes.filter(({ kind }) => kind === 'member').flatMap(({ networks }) => networks))
-  const own = node.kind === 'member' ? undefined : node.networks.find((network) => !home.has(network))
+  const coreNetworks = new Set(
+    nodes.filter(({ kind }) => kind === 'member').flatMap(({ networks }) => networks),
+  )
+  const own = node.kind === 'member' ? undefined : node.networks.find((network) => !coreNetworks.has(network))
   return own ?? node.networks[0] ?? ''
 }
 

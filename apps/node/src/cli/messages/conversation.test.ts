@@ -1,6 +1,6 @@
 import type { ClientEvents } from '@holdfast/api/client'
 import { Emitter } from '@holdfast/api/client/emitter'
-import type { Entry, HomeLine } from '@holdfast/api/contract/frames'
+import type { CoreLinkState, Entry } from '@holdfast/api/contract/frames'
 import { expect, test } from 'vitest'
 import { entryLine, tellOfConnection } from './conversation.ts'
 
@@ -26,7 +26,7 @@ test('the files of a message stand below its text, with the id that files get ta
 test('regression: a line that came back while there was no connection is told, and so is the next cut', () => {
   const events = new Emitter<ClientEvents>()
   const client = {
-    home: { isConnected: false, waiting: 2 } as HomeLine,
+    home: { isConnected: false, waiting: 2 } as CoreLinkState,
     node: { url: 'https://pier:7443', name: 'pier', facility: null, version: null },
     channels: new Map(),
     on: events.on.bind(events),
@@ -35,8 +35,12 @@ test('regression: a line that came back while there was no connection is told, a
   tellOfConnection(client, (line) => told.push(line))
   client.home = { isConnected: true, waiting: 0 }
   events.emit('state', { state: 'live', previous: 'syncing', url: client.node.url }, () => {})
-  const home = { isConnected: false, waiting: 0 }
-  events.emit('notice', { t: 'notice', level: 'warning', code: 'home', message: '', home }, () => {})
+  const coreLink = { isConnected: false, waiting: 0 }
+  events.emit(
+    'notice',
+    { t: 'notice', level: 'warning', code: 'home', message: '', home: coreLink },
+    () => {},
+  )
   expect(told).toEqual([
     'disconnected from the core, 2 messages queued',
     'the link to the core is restored',

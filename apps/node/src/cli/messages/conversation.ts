@@ -8,7 +8,7 @@ import { createMessageIds } from '@holdfast/api/client/message-id'
 import type { MessageRef } from '@holdfast/api/client/queued'
 import { formatDeadline } from '@holdfast/api/contract/duration'
 import type { FileView } from '@holdfast/api/contract/files'
-import type { ChannelState, Entry, HomeLine } from '@holdfast/api/contract/frames'
+import type { ChannelState, CoreLinkState, Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { exactName, findNamed, plainName } from '@holdfast/api/contract/name-text'
 import type { QueuedTarget } from '@holdfast/api/contract/operations'
@@ -94,8 +94,8 @@ export class Names {
 }
 
 /** Nobody has to wait at a site that was removed from the facility, when no other node answers. @throws CommandError */
-export function demandStore({ home }: Pick<Client, 'home'>): void {
-  if (home?.refused !== undefined) throw new CommandError(home.refused)
+export function demandStore({ home: coreLink }: Pick<Client, 'home'>): void {
+  if (coreLink?.refused !== undefined) throw new CommandError(coreLink.refused)
 }
 
 /** How long a command waits for the node to store an edit or a deletion. */
@@ -150,10 +150,10 @@ export function printSent(
   if (json) printJson(done)
   else print('pending' in done ? queuedText : String(done.seq))
   if (json || !('pending' in done)) return
-  const { home } = client
+  const { home: coreLink } = client
   // This one is there, although the node may not have said so yet.
-  if (home?.isConnected === false)
-    note(`holdfast: ${disconnectedText({ ...home, waiting: Math.max(waited + 1, home.waiting) })}`)
+  if (coreLink?.isConnected === false)
+    note(`holdfast: ${disconnectedText({ ...coreLink, waiting: Math.max(waited + 1, coreLink.waiting) })}`)
 }
 
 /**
@@ -167,14 +167,14 @@ export function tellOfConnection(
   let { url } = client.node
   let mute = false
   let isCut = false
-  const tellOfHome = (home: HomeLine | null) => {
-    const now = home?.isConnected === false
-    if (now !== isCut) tell(now ? disconnectedText(home) : 'the link to the core is restored')
+  const reportCoreLink = (coreLink: CoreLinkState | null) => {
+    const now = coreLink?.isConnected === false
+    if (now !== isCut) tell(now ? disconnectedText(coreLink) : 'the link to the core is restored')
     isCut = now
   }
-  tellOfHome(client.home)
-  client.on('notice', ({ home }) => {
-    if (home !== undefined) tellOfHome(home)
+  reportCoreLink(client.home)
+  client.on('notice', ({ home: coreLink }) => {
+    if (coreLink !== undefined) reportCoreLink(coreLink)
   })
   client.on('branch', ({ undone }) => {
     for (const { channel, from, to } of undone) {
@@ -192,7 +192,7 @@ export function tellOfConnection(
       )
     if (state !== 'live' && state !== 'read-only') return
     // The line may have come back while there was no connection.
-    tellOfHome(client.home)
+    reportCoreLink(client.home)
     if (client.node.url !== url) tell(`switched to ${client.node.name ?? client.node.url}`)
     url = client.node.url
     if (state === 'read-only' && !mute) tell(error?.message ?? 'The node is temporarily read-only.')
@@ -220,7 +220,7 @@ export function onMissingEntry(
 }
 
 /** How an edge node is that is cut off. */
-export const disconnectedText = ({ since, waiting, signInUntil }: HomeLine): string =>
+export const disconnectedText = ({ since, waiting, signInUntil }: CoreLinkState): string =>
   [
     `disconnected from the core${since === undefined ? '' : ` since ${dateTime(since)}`}`,
     `${count(waiting, 'message')} queued`,

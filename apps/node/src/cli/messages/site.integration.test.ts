@@ -11,9 +11,9 @@ import { terminal } from '../../../test/terminal.ts'
 const shared = sharedFacility()
 
 test('regression: at a site that is cut off a command ends as soon as the node there has the change', async () => {
-  const home = shared.node
-  const anna = await home.newPerson()
-  const channel = await home.newChannel([anna])
+  const core = shared.node
+  const anna = await core.newPerson()
+  const channel = await core.newChannel([anna])
   const edge = await shared.edge()
   const run = await terminal(edge.node, anna.name, '--no-device')
   const [first, second] = [await run('send', channel, 'one'), await run('send', channel, 'two')]
@@ -48,23 +48,23 @@ test('regression: at a site that is cut off a command ends as soon as the node t
   ])
   expect(JSON.parse(await run('search', 'three', '--json'))).toMatchObject({ body: 'three', seq: 0 })
   edge.line.repair()
-  const atHome = await home.connect(anna)
+  const atCore = await core.connect(anna)
   await eventually('home has all of it', async () => {
-    const { entries } = await atHome.history(channel)
+    const { entries } = await atCore.history(channel)
     const bodies = entries.filter(({ kind }) => kind === 'text').map(({ body }) => body)
     return bodies.join() === 'one, changed,,three'
   })
 })
 
 test('regression: who signs in while the site is cut off learns until when, and keeps the session of before', async () => {
-  const home = shared.node
-  await changeSettings(home, { deviceApproval: 'auto' })
-  const anna = await home.newPerson()
-  const channel = await home.newChannel([anna])
+  const core = shared.node
+  await changeSettings(core, { deviceApproval: 'auto' })
+  const anna = await core.newPerson()
+  const channel = await core.newChannel([anna])
   const edge = await shared.edge()
   const run = await terminal(edge.node, anna.name)
   await run('send', channel, 'before')
-  const operator = await edge.node.signIn((await home.newPerson({ role: 'operator' })).name)
+  const operator = await edge.node.signIn((await core.newPerson({ role: 'operator' })).name)
   const client = await edge.node.connect(operator)
   await cutLink(edge)
   const { expiresAt, isOfSite } = JSON.parse(
@@ -83,9 +83,9 @@ test('regression: who signs in while the site is cut off learns until when, and 
 })
 
 test('regression: after a cable is pulled commands do not wait until the line counts as cut', async () => {
-  const home = shared.node
-  const anna = await home.newPerson()
-  const channel = await home.newChannel([anna])
+  const core = shared.node
+  const anna = await core.newPerson()
+  const channel = await core.newChannel([anna])
   const edge = await shared.edge()
   // Nothing but this has told the site of her session.
   const run = await terminal(edge.node, anna.name, '--no-device')
@@ -100,28 +100,28 @@ test('regression: after a cable is pulled commands do not wait until the line co
   expect(edge.node.log.slice(logLength)).not.toContain('the link to the core is down')
   edge.line.cut()
   edge.line.repair()
-  const atHome = await home.connect(anna)
-  await eventually('home has both', async () => (await atHome.history(channel)).head === 2)
-  expect((await atHome.history(channel)).entries).toMatchObject([
+  const atCore = await core.connect(anna)
+  await eventually('home has both', async () => (await atCore.history(channel)).head === 2)
+  expect((await atCore.history(channel)).entries).toMatchObject([
     { body: 'one', writtenAt: at },
     { body: 'two' },
   ])
 })
 
 test('regression: the command signs what it sends in a session of the site, which a new password at home makes worthless', async () => {
-  const home = shared.node
-  await changeSettings(home, { deviceApproval: 'auto' })
-  const [anna, ben] = [await home.newPerson(), await home.newPerson()]
-  const channel = await home.newChannel([anna, ben])
+  const core = shared.node
+  await changeSettings(core, { deviceApproval: 'auto' })
+  const [anna, ben] = [await core.newPerson(), await core.newPerson()]
+  const channel = await core.newChannel([anna, ben])
   const edge = await shared.edge()
   const [annas, bens] = [await terminal(edge.node, anna.name), await terminal(edge.node, ben.name)]
   for (const run of [annas, bens]) {
     await run('send', channel, 'before')
     await run('logout')
   }
-  const client = await edge.node.connect(home.owner)
+  const client = await edge.node.connect(core.owner)
   await cutLink(edge)
-  await home.owner.api.people.setPassword.mutate({ id: ben.id, password: `another ${testPassword}` })
+  await core.owner.api.people.setPassword.mutate({ id: ben.id, password: `another ${testPassword}` })
   for (const [name, run] of Object.entries({ anna: annas, ben: bens })) {
     await run.login()
     await run('send', channel, `of ${name}`)
@@ -133,9 +133,9 @@ test('regression: the command signs what it sends in a session of the site, whic
 })
 
 test('a file is sent and opened during an outage, and a repeated send uploads nothing', async () => {
-  const home = shared.node
-  const anna = await home.newPerson()
-  const channel = await home.newChannel([anna])
+  const core = shared.node
+  const anna = await core.newPerson()
+  const channel = await core.newChannel([anna])
   const edge = await shared.edge()
   const run = await terminal(edge.node, anna.name, '--no-device')
   const send = async (id: string) => {
@@ -143,7 +143,7 @@ test('a file is sent and opened during an outage, and a repeated send uploads no
     writeFileSync(file, id)
     return JSON.parse(await run('send', channel, '--file', file, '--id', id, '--json'))
   }
-  const storedFiles = async () => (await home.owner.api.storedFiles.usage.query()).files
+  const storedFiles = async () => (await core.owner.api.storedFiles.usage.query()).files
   const before = await storedFiles()
   const stored = await send('first')
   expect(await send('first')).toEqual({ ...stored, duplicate: true })

@@ -31,11 +31,11 @@ const hasCode = (error: unknown, code: HoldfastError['code']) =>
 /** A member may not read the node's status, but every client of an edge node is told the state of its link. */
 async function showLink(remote: Remote, { json }: RemoteFlags, refusal: unknown): Promise<null> {
   if (!hasCode(refusal, 'forbidden')) throw refusal
-  const { home } = await remote.connect({ follow: () => false })
-  if (!home) throw refusal
-  const connected = `connected to the core, ${count(home.waiting, 'message')} queued`
-  if (json) printJson({ home })
-  else print(`Link: ${home.isConnected ? connected : disconnectedText(home)}`)
+  const { home: coreLink } = await remote.connect({ follow: () => false })
+  if (!coreLink) throw refusal
+  const connected = `connected to the core, ${count(coreLink.waiting, 'message')} queued`
+  if (json) printJson({ home: coreLink })
+  else print(`Link: ${coreLink.isConnected ? connected : disconnectedText(coreLink)}`)
   return null
 }
 
@@ -50,12 +50,12 @@ async function disconnectedEdges({ api }: Remote): Promise<Disconnected[]> {
 }
 
 function show(view: StatusView, backups: BackupStatus | null, disconnected: Disconnected[]): void {
-  const { sample, devices, home } = view
-  const atHome = <T>(value: T): T | null => (home ? null : value)
+  const { sample, devices, home: coreLink } = view
+  const atCore = <T>(value: T): T | null => (coreLink ? null : value)
   const lines = facts([
     ['Facility', view.facility],
     ['Node', `${view.nodeName} (${view.nodeId}), version ${view.version}`],
-    ...(home ? [['Link', disconnectedText(home)] as const] : []),
+    ...(coreLink ? [['Link', disconnectedText(coreLink)] as const] : []),
     ...disconnected.map(
       ({ name, since }) =>
         ['Disconnected', since === null ? name : `${name} (for ${age(since, view.now)})`] as const,
@@ -65,17 +65,17 @@ function show(view: StatusView, backups: BackupStatus | null, disconnected: Disc
     ['CA fingerprint', view.caFingerprint],
     ['Certificate', `valid until ${dateTime(view.certificateExpiresAt)}`],
     ['People', `${view.people} (${sample.peopleOnline} online, ${count(sample.connections, 'connection')})`],
-    ['Devices', atHome(`${devices.approved} approved, ${devices.pending} pending`)],
+    ['Devices', atCore(`${devices.approved} approved, ${devices.pending} pending`)],
     ['Channels', view.channels],
     ['Messages', `${view.messages} (${sample.messagesPerSecond.toFixed(1)}/s)`],
-    ['Files', atHome(view.files ? `${view.files.count} (${bytes(view.files.bytes)})` : null)],
+    ['Files', atCore(view.files ? `${view.files.count} (${bytes(view.files.bytes)})` : null)],
     [
       'Time to store',
       sample.ackP50Ms === null
         ? null
         : `p50 ${sample.ackP50Ms.toFixed(1)} ms, p99 ${sample.ackP99Ms?.toFixed(1)} ms`,
     ],
-    ['Audit events', atHome(view.auditEvents)],
+    ['Audit events', atCore(view.auditEvents)],
     ['Log index', view.logIndex],
     ['Data', `${bytes(view.dataBytes)}, ${bytes(view.diskFreeBytes)} of ${bytes(view.diskTotalBytes)} free`],
     ['Disk encryption', diskEncryptionText[view.diskEncryption]],

@@ -37,7 +37,7 @@ export class CourierFrames {
    * What a line would carry home, with the numbers of the entries in the outbox. A core that is too old would reject newer kinds of
    * entry for good, so it gets none. Its reply tells whether it has been updated.
    */
-  async toHome(fileId: string): Promise<{
+  async toCore(fileId: string): Promise<{
     since: Since
     frames: AsyncGenerator<EdgeFrame>
     left: number[]
@@ -87,11 +87,11 @@ export class CourierFrames {
   }
 
   /**
-   * Takes in what home answered to `toHome`. Each frame builds on those before, so the rows of a file count together or not at all: not when
+   * Takes in what home answered to `toCore`. Each frame builds on those before, so the rows of a file count together or not at all: not when
    * this edge has heard of a later state since.
    * @returns how many entries home has refused
    */
-  async fromHome(
+  async fromCore(
     { id, since }: Pick<CourierHeader, 'id' | 'since'>,
     frames: AsyncIterable<StateFrame>,
   ): Promise<number> {

@@ -25,7 +25,7 @@ export function edgeCourier({
     courierExport: async ({ proof }) => {
       demand(proof)
       const id = newId('f')
-      const { since, frames, left, tooOld } = await log.carried.toHome(id)
+      const { since, frames, left, tooOld } = await log.carried.toCore(id)
       await writeCourier(
         file,
         {
@@ -46,7 +46,7 @@ export function edgeCourier({
           'This file is not for this edge node: import it at the core first.',
         )
       const before = log.state.waiting
-      const refused = await log.carried.fromHome(header, frames as AsyncIterable<StateFrame>)
+      const refused = await log.carried.fromCore(header, frames as AsyncIterable<StateFrame>)
       await log.offline.courierImported()
       return { isHome: false, entries: Math.max(0, before - log.state.waiting), refused }
     },

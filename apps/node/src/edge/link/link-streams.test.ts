@@ -22,13 +22,13 @@ function bothEnds(opened: (stream: LinkStream, about: StreamAbout) => void) {
     isDue = true
     setImmediate(() => {
       isDue = false
-      carry(edge, home)
-      carry(home, edge)
+      carry(edge, core)
+      carry(core, edge)
     })
   }
   const edge: LinkStreams = new LinkStreams({ wake })
-  const home: LinkStreams = new LinkStreams({ wake, opened })
-  return { edge, home }
+  const core: LinkStreams = new LinkStreams({ wake, opened })
+  return { edge, core }
 }
 
 const about = { from: '10.0.0.5', isFile: true }
@@ -91,38 +91,38 @@ test('a connection that is upgraded goes on in both directions, also after nothi
 test('a line that is cut ends what went through it, at both ends', async () => {
   const server = createServer(() => {})
   const gone = Promise.withResolvers<void>()
-  const { edge, home } = bothEnds((stream) => {
+  const { edge, core } = bothEnds((stream) => {
     stream.once('close', () => gone.resolve())
     server.emit('connection', stream)
   })
   const asked = ask(edge, Buffer.from('never answered'))
   await once(server, 'request')
   edge.cut()
-  home.cut()
+  core.cut()
   await expect(asked).rejects.toThrow()
   await gone.promise
 })
 
 test('regression: a client behind an edge node is known by an address and by nothing else that the edge node says', () => {
   const told: string[] = []
-  const home = new LinkStreams({ wake() {}, opened: (_, { from }) => told.push(from) })
+  const core = new LinkStreams({ wake() {}, opened: (_, { from }) => told.push(from) })
   const says = (from: unknown) => {
     const edge = new LinkStreams({ wake() {} })
     edge.open({ from, isFile: false } as StreamAbout)
-    home.receive(edge.next('text', 1000) as Buffer)
-    home.cut()
+    core.receive(edge.next('text', 1000) as Buffer)
+    core.cut()
   }
   for (const from of ['10.0.0.5', 'fe80::1%eth0', '10.0.0.5\r\nx: y', '\ud800', 7, undefined]) says(from)
   expect(told).toEqual(['10.0.0.5', 'fe80::1%eth0', '', '', '', ''])
 })
 
 test('regression: an edge node that opens streams without end, and takes no answer, loses its line', () => {
-  const home = new LinkStreams({ wake() {}, opened: (stream) => stream.destroy() })
+  const core = new LinkStreams({ wake() {}, opened: (stream) => stream.destroy() })
   const edge = new LinkStreams({ wake() {} })
   edge.open(about)
   const frame = edge.next('files', 1000) as Buffer
   let opened = 0
-  while (home.receive(frame) && opened < 50_000) opened += 1
+  while (core.receive(frame) && opened < 50_000) opened += 1
   expect(opened).toBeGreaterThan(10_000)
   expect(opened).toBeLessThan(50_000)
 })

@@ -5,9 +5,9 @@ import type { LinkStream } from './link-stream.ts'
 import type { StreamAbout } from './link-streams.ts'
 
 /** Home tells a relay under this kind where its nodes are. */
-export const homeKind = 'home'
+export const coreKind = 'home'
 
-export const homeNodesSchema = z.object({
+export const coreNodesSchema = z.object({
   nodes: z
     .array(
       z.object({
@@ -22,14 +22,14 @@ export const homeNodesSchema = z.object({
   /** PEM of the authorities that their certificates are of. */
   authorities: z.string().max(100_000),
 })
-export type HomeNodes = z.output<typeof homeNodesSchema>
+export type CoreNodes = z.output<typeof coreNodesSchema>
 
 export interface RelayLinkOptions
   extends Pick<
     CoreLinkOptions,
     'edgeId' | 'key' | 'version' | 'versionGuard' | 'urls' | 'authorities' | 'clock' | 'logger'
   > {
-  onNodes: (nodes: HomeNodes) => void
+  onNodes: (nodes: CoreNodes) => void
 }
 
 /** A relay's line home. It has nothing of the state, and asks for nothing of it. */
@@ -44,8 +44,8 @@ export class RelayLink {
   #refused: string | null = null
 
   constructor({ onNodes, ...options }: RelayLinkOptions) {
-    this.peers.on(homeKind, (payload) => {
-      const nodes = homeNodesSchema.safeParse(payload).data
+    this.peers.on(coreKind, (payload) => {
+      const nodes = coreNodesSchema.safeParse(payload).data
       if (nodes !== undefined) onNodes(nodes)
     })
     this.#line = new CoreLink({

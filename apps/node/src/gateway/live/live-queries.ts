@@ -16,7 +16,7 @@ export interface LiveQueriesOptions
     FaultTopicsOptions {
   gateway: Pick<Gateway, 'replies' | 'pace' | 'onDrop'>
   parts: Pick<Parts, 'api' | 'elsewhere'>
-  standing: Pick<Standing, 'home'>
+  standing: Pick<Standing, 'remoteCore'>
   presence: Pick<Presence, 'onChange' | 'onEachChange' | 'reachOf'>
 }
 
@@ -45,7 +45,12 @@ export class LiveQueries implements Part {
 
   constructor(options: LiveQueriesOptions) {
     const { parts, standing } = options
-    this.#o = { ...options, services: parts.api, elsewhere: parts.elsewhere, isEdge: standing.home !== null }
+    this.#o = {
+      ...options,
+      services: parts.api,
+      elsewhere: parts.elsewhere,
+      isEdge: standing.remoteCore !== null,
+    }
     this.#all = new Subscriptions(options.machineClock)
   }
 

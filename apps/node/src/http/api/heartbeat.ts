@@ -50,7 +50,7 @@ export async function handleHeartbeat(
   { request, response, path }: Omit<Routed, 'onward'>,
 ): Promise<void> {
   if (!methodAllowed(request, response, ['GET', 'POST'])) return
-  const { heartbeatAlarms: alarms, home, refusedPosts } = dependencies
+  const { heartbeatAlarms: alarms, remoteCore, refusedPosts } = dependencies
   const query = queryOf(request)
   const ping = pingOf(path, query)
   const token = ping?.token || headerToken(request)
@@ -59,7 +59,7 @@ export async function handleHeartbeat(
     request,
     response,
     // A gateway, or a site without the program's channels, cannot ring itself.
-    onward: (isFailure && home) || null,
+    onward: (isFailure && remoteCore) || null,
     isLocal: ({ personId }) => alarms?.canRing(personId) ?? false,
     isUrgent: async () => true,
     ...bodyLimit(request),

@@ -37,10 +37,10 @@ export type IsUrgent = (body: Buffer) => Promise<boolean>
 
 /** @returns undefined on a core node */
 export function urgentPosts(
-  { home }: Pick<HttpDependencies, 'home'>,
+  { remoteCore }: Pick<HttpDependencies, 'remoteCore'>,
   postsIn: (body: Buffer) => PostFields[] | Promise<PostFields[]>,
 ): IsUrgent | undefined {
-  if (home === undefined) return undefined
+  if (remoteCore === undefined) return undefined
   return async (body) => {
     if (body.length > maxUrgentBodyBytes) return false
     try {

@@ -73,12 +73,12 @@ export async function handleTrpc(
     ? localPosts(dependencies, (body) => channelsOfInput(body, isBatch(request)))
     : undefined
   // During an outage too, only the caller and the body tell whether a post needs the core.
-  const onward = (isLocal && dependencies.home) ?? routed
+  const onward = (isLocal && dependencies.remoteCore) ?? routed
   let called: Called = { caller: null, refusal: null }
   let maxBytes = bodyBound(null, true)
   let refusal: TRPCError | null = null
   try {
-    const cutOff = onward === null ? dependencies.home?.refusalOf(path) : null
+    const cutOff = onward === null ? dependencies.remoteCore?.refusalOf(path) : null
     const fault = refused ?? faultOf(dependencies, request, names) ?? cutOff ?? null
     if (fault === null) called = await findCaller(dependencies, request)
     if (response.closed) return

@@ -15,7 +15,7 @@ const headers = { authorization: `Bearer ${testToken}` }
 const signedIn = `Host: localhost\r\nOrigin: https://localhost\r\nCookie: __Host-holdfast=${testToken}`
 
 /** What hands requests on over a line without a bound. */
-function homeAt(connect: CoreRequestsOptions['connect']): CoreRequests {
+function coreAt(connect: CoreRequestsOptions['connect']): CoreRequests {
   const logger = createLogger({ level: 'silent' })
   const budgets = new Budgets({ clock: systemClock, logger, factorOf: () => 1 })
   return new CoreRequests({
@@ -28,19 +28,19 @@ function homeAt(connect: CoreRequestsOptions['connect']): CoreRequests {
 }
 
 /** The same, to a home that answers so. */
-async function homeThat(answers: RequestListener): Promise<CoreRequests> {
+async function coreThat(answers: RequestListener): Promise<CoreRequests> {
   const answering = createServer(answers)
   await once(answering.listen(0, '127.0.0.1'), 'listening')
   onTestFinished(() => void answering.close().closeAllConnections())
-  return homeAt(() => connect((answering.address() as AddressInfo).port, '127.0.0.1'))
+  return coreAt(() => connect((answering.address() as AddressInfo).port, '127.0.0.1'))
 }
 
 test('regression: a call that an edge node does not hand on is refused as every call is, so that its program reads why', async () => {
   const busy = new HoldfastError('busy', 'The line has carried what it may in an hour.', { retryAfterMs: 5 })
-  const home = homeAt(() => {
+  const core = coreAt(() => {
     throw busy
   })
-  await using server = await startHttp({ home })
+  await using server = await startHttp({ remoteCore: core })
   const file = await server.call('/files/f_1', { headers })
   expect([file.status, file.headers['holdfast-error']]).toEqual([503, 'busy'])
   const { status, body } = await server.mutate('people.list', {}, headers)
@@ -51,10 +51,10 @@ test('regression: a call that an edge node does not hand on is refused as every 
 })
 
 test('regression: a client of an edge node that leaves in the middle of an answer is no fault in its log', async () => {
-  const home = await homeThat((_, response) => void response.write('the beginning'))
+  const core = await coreThat((_, response) => void response.write('the beginning'))
   const logger = createLogger({ level: 'silent' })
   const error = vi.spyOn(logger, 'error')
-  const server = await startHttp({ home, logger })
+  const server = await startHttp({ remoteCore: core, logger })
   const client = await server.connectTls()
   client.write(`GET /files/f_1 HTTP/1.1\r\n${signedIn}\r\n\r\n`)
   await once(client, 'data')
@@ -64,8 +64,8 @@ test('regression: a client of an edge node that leaves in the middle of an answe
 })
 
 test('regression: a request that announces a trailer and has none is handed on without it, and ends no process', async () => {
-  const home = await homeThat((_, response) => void response.end())
-  await using server = await startHttp({ home })
+  const core = await coreThat((_, response) => void response.end())
+  await using server = await startHttp({ remoteCore: core })
   const statusOf = async (line: string, rest: string) => {
     const client = await server.connectTls()
     client.write(`${line} HTTP/1.1\r\n${signedIn}\r\nTrailer: x\r\n${rest}`)
@@ -78,10 +78,10 @@ test('regression: a request that announces a trailer and has none is handed on w
 })
 
 test('regression: who is over a budget at home loses the connection to the edge node, so that asking again costs a new one', async () => {
-  const home = await homeThat((request, response) => {
+  const core = await coreThat((request, response) => {
     response.writeHead(request.url?.endsWith('over') ? 429 : 200).end()
   })
-  await using server = await startHttp({ home })
+  await using server = await startHttp({ remoteCore: core })
   const client = await server.connectTls()
   const connectionAfter = async (path: string) => {
     client.write(`HEAD ${path} HTTP/1.1\r\n${signedIn}\r\n\r\n`)

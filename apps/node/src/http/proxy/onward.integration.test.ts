@@ -39,7 +39,7 @@ async function start(to: 'home' | 'another process', overrides: Partial<HttpDepe
   await once(answering.listen(socketPath), 'listening')
   const logger = createLogger({ level: 'silent' })
   const budgets = new Budgets({ clock: new TestClock(), logger, factorOf: () => 1 })
-  const home = new CoreRequests({
+  const core = new CoreRequests({
     connect: () => connect(socketPath),
     quota: new LinkQuota({ budgets, countsAddresses: true, capBytes: () => null }),
     isOpen: () => true,
@@ -55,7 +55,7 @@ async function start(to: 'home' | 'another process', overrides: Partial<HttpDepe
     processes: { others: ['auth', 'messaging', 'files', 'ui'], reach: async () => socketPath },
   })
   const server = await startHttp({
-    ...(to === 'home' ? { home } : { others }),
+    ...(to === 'home' ? { remoteCore: core } : { others }),
     ...{ budgets, logger, ...overrides },
     config: { ...testConfig, trustedProxies: ['127.0.0.1', '::1'], maxConnectionsPerAddress: 1000 },
   })

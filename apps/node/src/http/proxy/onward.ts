@@ -25,10 +25,10 @@ export interface Routed extends Exchange {
 
 /** Who answers a path; null: this process. An error: nobody can. */
 export function onwardOf(
-  { home, others }: Pick<HttpDependencies, 'home' | 'others'>,
+  { remoteCore, others }: Pick<HttpDependencies, 'remoteCore' | 'others'>,
   path: string,
 ): Onward | HoldfastError | null {
-  return others?.of(path) ?? (home?.answers(path) ? home : null)
+  return others?.of(path) ?? (remoteCore?.answers(path) ? remoteCore : null)
 }
 
 /**

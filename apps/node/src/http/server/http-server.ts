@@ -298,7 +298,7 @@ export class HttpServer implements AsyncDisposable {
   /** A request that is broken, or takes too long. Uploads may take long; they are cut when nothing comes any more. */
   #clientFailed({ code }: NodeJS.ErrnoException, socket: Socket): void {
     const isLate = code === 'ERR_HTTP_REQUEST_TIMEOUT'
-    if (isLate && (this.#transfers.isUploading(socket) || this.#dependencies.home?.isUploading(socket)))
+    if (isLate && (this.#transfers.isUploading(socket) || this.#dependencies.remoteCore?.isUploading(socket)))
       return
     const isHttp = isLate || code?.startsWith('HPE_')
     // Nobody reads an answer before TLS stands, and the connection would stay for it.
@@ -331,7 +331,7 @@ export class HttpServer implements AsyncDisposable {
     if (isCors && answerPage(this.#dependencies, request, response)) return
     if (isHeartbeatPath(path))
       return handleHeartbeat(this.#dependencies, this.#admission, { request, response, path })
-    const { home, others } = this.#dependencies
+    const { remoteCore, others } = this.#dependencies
     const found = onwardOf(this.#dependencies, path)
     const [refusal, onward] = found instanceof HoldfastError ? [found, null] : [null, found]
     const call = { request, response, path, onward }
@@ -358,7 +358,7 @@ export class HttpServer implements AsyncDisposable {
     }
     if (path.startsWith(filesPrefix)) return this.#transfers.handle(request, response, path)
     const endpoint = this.#endpoint(path)
-    const pages = endpoint === null && this.#ui === null ? (others?.pages ?? home) : undefined
+    const pages = endpoint === null && this.#ui === null ? (others?.pages ?? remoteCore) : undefined
     if (pages && (!methodAllowed(request, response, ['GET']) || (await handOn(pages, call, null)))) return
     if (endpoint === null)
       return serveUi(this.#ui, request, response, path, () => this.#dependencies.failover?.targetUrls() ?? [])

@@ -112,11 +112,11 @@ async function newRelayKey() {
 }
 
 /** What a relay hands on: the client's first bytes behind a header about them. */
-async function relayTo(home: { port: number; host: string }, headerFor: (said: Buffer) => Buffer) {
+async function relayTo(core: { port: number; host: string }, headerFor: (said: Buffer) => Buffer) {
   const server = createServer({ pauseOnConnect: true }, (client) => {
     const isEnough = (said: Buffer) => said.length >= helloBytes(said)
     readStart(client, { timeoutMs: 5000, isEnough }, (said) => {
-      const node = connectTcp(home, () => node.write(Buffer.concat([headerFor(said), said])))
+      const node = connectTcp(core, () => node.write(Buffer.concat([headerFor(said), said])))
       for (const [from, to] of [
         [client, node],
         [node, client],
@@ -154,10 +154,10 @@ test('a header without the proof of a relay speaks for nobody', async () => {
   await using server = await behind([], [known.thumbprint])
   const client = { from: '10.1.2.3', to: '10.0.0.1', fromPort: 4711, toPort: 7443 }
   expect(await addressSeen(server, [head([10, 1, 2, 3])])).toBe('127.0.0.1')
-  const home = { port: server.port, host: '127.0.0.1' }
-  await using stranger = await relayTo(home, (said) => provenHeader(client, said, foreign.prove))
+  const core = { port: server.port, host: '127.0.0.1' }
+  await using stranger = await relayTo(core, (said) => provenHeader(client, said, foreign.prove))
   expect(await addressSeen({ ...server, port: stranger.port }, [])).toBe('127.0.0.1')
-  await using liar = await relayTo(home, (said) => {
+  await using liar = await relayTo(core, (said) => {
     const header = provenHeader(client, said, known.prove)
     header[16] = 11
     return header
@@ -165,7 +165,7 @@ test('a header without the proof of a relay speaks for nobody', async () => {
   expect(await addressSeen({ ...server, port: liar.port }, [])).toBe('127.0.0.1')
   // What was heard on the way is good for no other connection.
   let heard: Buffer = Buffer.alloc(0)
-  await using relay = await relayTo(home, (said) => {
+  await using relay = await relayTo(core, (said) => {
     heard = provenHeader(client, said, known.prove)
     return heard
   })

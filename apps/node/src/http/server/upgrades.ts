@@ -159,9 +159,9 @@ export class Upgrades {
       else {
         socket.once('close', this.trpc.hold(caller))
         countForPerson(socket, caller.personId)
-        const { home } = this.#dependencies
-        if (home === undefined) this.#acceptTrpc(request, socket, head, caller)
-        else home.upgrade(request, socket, head, caller.personId)
+        const { remoteCore } = this.#dependencies
+        if (remoteCore === undefined) this.#acceptTrpc(request, socket, head, caller)
+        else remoteCore.upgrade(request, socket, head, caller.personId)
       }
     } catch (error) {
       if (error instanceof HoldfastError) {

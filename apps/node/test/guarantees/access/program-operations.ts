@@ -81,13 +81,13 @@ export const programOperations = {
 
   /** A new program reports a failure, which only its assigned channel may show. */
   async subscribeToHeartbeat(f) {
-    const [home, other] = [get(f.model.channels, deviceChannel), otherChannel(f)]
+    const [core, other] = [get(f.model.channels, deviceChannel), otherChannel(f)]
     const outsider = await appoint(f, other, 'manager')
     if (!outsider) return null
     const [{ tokens }, name, marker] = [f.as(staff.owner), `camera-${f.model.clock}`, f.newMarker()]
     const { token } = await tokens.create.mutate({
       name,
-      channels: [home.name],
+      channels: [core.name],
       can: ['post'],
       expectEveryMs: 30 * dayMs,
     })
@@ -95,11 +95,11 @@ export const programOperations = {
     const beat = (suffix: string, body = '') =>
       f.core.http().call(`/api/v1/heartbeat/${token}${suffix}`, { method: 'POST', body })
     await beat('/fail', textOf(marker))
-    const { seq } = await stored(f, staff.owner, home.name, marker)
-    addMessage(f.model, { channel: home.name, sender: name, markers: [marker], seq, alarm: 'closed' })
-    await performAs(f, staff.owner, home.name, { t: 'acknowledge', seq })
+    const { seq } = await stored(f, staff.owner, core.name, marker)
+    addMessage(f.model, { channel: core.name, sender: name, markers: [marker], seq, alarm: 'closed' })
+    await performAs(f, staff.owner, core.name, { t: 'acknowledge', seq })
     await beat('')
-    await stored(f, staff.owner, home.name, `${name} has reported a success`)
+    await stored(f, staff.owner, core.name, `${name} has reported a success`)
     return `${outsider} adds ${name} to ${other.name}, and it reports ${marker}`
   },
 } satisfies Record<string, Operation>

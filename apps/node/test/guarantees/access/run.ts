@@ -215,7 +215,8 @@ class Run {
     const { siteClient } = f
     await settles(
       f,
-      () => siteClient.closedWith !== null || siteClient.all('notice').some(({ home }) => home?.refused),
+      () =>
+        siteClient.closedWith !== null || siteClient.all('notice').some(({ home: core }) => core?.refused),
     )
     this.#site = { ...f.model, credentials: new Map() }
     await this.#probe(this.#edge, probes)

@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { type Api, createApi } from '@holdfast/api/client/api'
 import { decodeEdgeCode, encodeEdgeCode } from '../../../src/cluster/join/join-code.ts'
 import { configSchema } from '../../../src/config/config.ts'
+import { coreAddress } from '../../../src/data/core-address.ts'
 import { openDataFolder } from '../../../src/data/data-folder.ts'
-import { homePlace } from '../../../src/data/home-place.ts'
 import { type Host, makeHost } from '../../../src/data/host.ts'
 import { writersInThisThread } from '../../../src/log/writer-fixture.ts'
 import { systemClock } from '../../../src/platform/clock.ts'
@@ -71,10 +71,10 @@ export async function startFacility(
     const inputPorts = { syslogPort, snmpPort, smtpPort, mqttPort }
     const config = configSchema.parse({ dataDir, host: address, port: 0, ...inputPorts })
     const options = { host, config, listeningSockets: [], restart: () => {} }
-    const home = homePlace(host.values)
-    const node = home === null ? single(options) : await edge(options, home)
+    const coreNode = coreAddress(host.values)
+    const node = coreNode === null ? single(options) : await edge(options, coreNode)
     cleanup.defer(() => time.run(node.role.stop()))
-    await (home === null ? node.role.start() : time.run(node.role.start()))
+    await (coreNode === null ? node.role.start() : time.run(node.role.start()))
     const port = node.port()
     const http: HttpsCaller = httpsCaller({
       port: () => port,

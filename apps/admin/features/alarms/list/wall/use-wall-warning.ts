@@ -39,7 +39,7 @@ function useSilentSince(): number | null {
 export function useWallWarning({ error }: Pick<Faults, 'error'>): WallWarning | null {
   const since = useSilentSince()
   const isReadOnly = useSyncExternalStore(subscribeReadOnly, readOnlyReason, () => null) !== null
-  const isLinkDown = useLive(({ home }) => home?.isConnected === false)
+  const isLinkDown = useLive(({ coreLink: home }) => home?.isConnected === false)
   if (since !== null)
     return {
       title: t`No connection since ${{ time: shortTime(since) }}`,

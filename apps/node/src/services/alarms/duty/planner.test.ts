@@ -39,7 +39,7 @@ async function planning() {
     const [outcome] = machine.apply([[commandTypes.control, name, actor, payload]], clock.at).outcomes
     if (outcome.refused) throw new Error(JSON.stringify(outcome))
   }
-  const roster = new Roster({ directory, db: machine.db, clock, home: null })
+  const roster = new Roster({ directory, db: machine.db, clock, remoteCore: null })
   const presence = { reachOf: () => 'chat' }
   const service = new DutyService({ directory, roster, clock, presence, proposer: { propose } })
   const as = (n) => {

@@ -1,6 +1,6 @@
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
 import type Database from 'better-sqlite3'
-import type { Home } from '../../../data/standing.ts'
+import type { RemoteCore } from '../../../data/standing.ts'
 import type { FacilityTime } from '../../../log/facility-time.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import type { Directory } from '../../../state/directory.ts'
@@ -26,7 +26,7 @@ interface RosterOptions {
   directory: Directory
   db: Database.Database
   clock: Pick<FacilityTime, 'now' | 'offMs'>
-  home: Pick<Home, 'state'> | null
+  remoteCore: Pick<RemoteCore, 'state'> | null
 }
 
 interface Schedule {
@@ -52,7 +52,7 @@ export class Roster implements DutyContext {
 
   /** A connected edge node has the core's time, whatever its own clock shows. */
   get doubtsClock(): boolean {
-    return this.#o.clock.offMs !== 0 && !this.#o.home?.state.isLive
+    return this.#o.clock.offMs !== 0 && !this.#o.remoteCore?.state.isLive
   }
 
   resetQueue(): void {
@@ -158,8 +158,8 @@ export class Roster implements DutyContext {
   }
 
   complete(operation: Operation): Operation {
-    const { directory, clock, home } = this.#o
-    if (home !== null) {
+    const { directory, clock, remoteCore } = this.#o
+    if (remoteCore !== null) {
       // The core marks a message when it stores it, but a queued one must be silent before.
       const sender = directory.peopleByNo.get(operation.personNo)
       if (sender === undefined || !maySilence(operation, sender)) return operation

@@ -40,7 +40,7 @@ export interface HeartbeatAlarmsOptions {
   directory: Directory
   clock: Pick<Clock, 'now'>
   log: Pick<Log, 'readIndex'>
-  standing: Pick<Standing, 'home' | 'leads'>
+  standing: Pick<Standing, 'remoteCore' | 'leads'>
   conversations: Pick<Conversations, 'perform'>
   heartbeats: Pick<Heartbeats, 'table' | 'exchange' | 'changed' | 'isObserving' | 'isRaised'>
   faults: NodeFaults
@@ -153,11 +153,11 @@ export class HeartbeatAlarms implements Part {
   async #post(): Promise<void> {
     const { heartbeats, log, standing } = this.#o
     const { changed } = heartbeats
-    if (!heartbeats.isObserving || (standing.home === null && !standing.leads())) return
+    if (!heartbeats.isObserving || (standing.remoteCore === null && !standing.leads())) return
     for (const id of changed) if (this.#due(id).length === 0) changed.delete(id)
     if (changed.size > 0) {
       // A leader that has just been isolated no longer hears the other members' beats.
-      if (standing.home === null) await log.readIndex()
+      if (standing.remoteCore === null) await log.readIndex()
       const ids = [...changed]
       changed.clear()
       await all(
@@ -178,7 +178,7 @@ export class HeartbeatAlarms implements Part {
     const program = directory.people.get(id)
     if (program?.status !== 'active') return []
     const watched = table.isPaused(program) ? undefined : table.get(id)
-    if (standing.home !== null && !(watched && table.isMonitoredHere(watched))) return []
+    if (standing.remoteCore !== null && !(watched && table.isMonitoredHere(watched))) return []
     const channels = table.channelsOf(program)
     if (watched === undefined) return channels.flatMap((channel) => this.#withdrawal(program, channel) ?? [])
     if (isOverdue(watched.watch, watched.everyMs)) this.#missing.add(id)

@@ -32,7 +32,7 @@ async function singleNode() {
     ...{ ...log, clock, edgeId: null, isWorker: false, closed: () => null },
     conversations: { perform },
     log: { readIndex: async () => {} },
-    standing: { home: null, peers: null, leads: () => true, readOnly: () => state.readOnly },
+    standing: { remoteCore: null, peers: null, leads: () => true, readOnly: () => state.readOnly },
     values: {
       read: (key: string) => ({ value: JSON.parse(saved.get(key) ?? 'null') }),
       note: (key: string, value: unknown) => {

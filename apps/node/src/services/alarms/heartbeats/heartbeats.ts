@@ -33,7 +33,7 @@ const heartbeatLimits = {
 export type HeartbeatsOptions = WatchTableOptions &
   WatchExchangeOptions &
   FaultSource & {
-    standing: Pick<Standing, 'home' | 'readOnly'>
+    standing: Pick<Standing, 'remoteCore' | 'readOnly'>
     /** The reason why clients are refused; null: they are served. */
     closed: () => Text | null
   }
@@ -84,7 +84,7 @@ export class Heartbeats implements Part {
     this.jobs = [new Job({ name: 'heartbeats', everyMs: tickMs, run: () => this.#tick() })]
     if (this.#monitors)
       this.jobs.push(new Job({ name: 'heartbeat-state', everyMs: saveEveryMs, run: () => this.table.save() }))
-    if (standing.home !== null) return
+    if (standing.remoteCore !== null) return
     // A member that fails or returns may have missed beats.
     standing.peers?.onGone(() => this.interrupted())
     standing.peers?.onStale(() => this.interrupted())

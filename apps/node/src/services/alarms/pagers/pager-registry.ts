@@ -4,7 +4,7 @@ import { approvalCode } from '@holdfast/api/contract/approval-code'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { OperationFrame } from '@holdfast/api/contract/operations'
 import type { Listeners } from '../../../data/changes.ts'
-import type { Home } from '../../../data/standing.ts'
+import type { RemoteCore } from '../../../data/standing.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import type { Answer } from '../../../state/alarms/alarm.ts'
 import { type Directory, isBarred } from '../../../state/directory.ts'
@@ -56,7 +56,7 @@ export interface PagerRegistryOptions {
   presence: Pick<Presence, 'connected' | 'disconnected'>
   conversations: Pick<Conversations, 'perform' | 'sentBefore'>
   clock: Pick<Clock, 'monotonic'>
-  home: Pick<Home, 'find' | 'proven'> | null
+  remoteCore: Pick<RemoteCore, 'find' | 'proven'> | null
   /** Waits for the latest state, and returns whether this node has it. */
   newest: () => Promise<boolean>
 }
@@ -121,7 +121,7 @@ export class PagerRegistry {
           : 'The account of this pager is suspended.',
       )
     this.#delegate(pager)
-    return this.#o.home === null ? pager : { ...pager, login: { user, password } }
+    return this.#o.remoteCore === null ? pager : { ...pager, login: { user, password } }
   }
 
   /** Null unless the pager is approved and its owner may chat. */
@@ -233,7 +233,7 @@ export class PagerRegistry {
 
   /** Another node may have added the pager a moment ago, and an edge node gets it only on request. */
   async #lookUp(credential: string, remote: string): Promise<void> {
-    const { directory, home, newest } = this.#o
+    const { directory, remoteCore, newest } = this.#o
     const address = addressKey(remote)
     if (!this.#failures.take(address))
       throw new HoldfastError(
@@ -243,7 +243,7 @@ export class PagerRegistry {
           retryAfterMs: this.#failures.waitMs(address),
         },
       )
-    const isCertain = await (home?.find(credential, remote) ?? newest())
+    const isCertain = await (remoteCore?.find(credential, remote) ?? newest())
     if (directory.sessionsByHash.has(credential)) this.#failures.giveBack(address)
     else if (!isCertain)
       throw new HoldfastError(
@@ -255,9 +255,9 @@ export class PagerRegistry {
 
   /** Lets an edge node forward the pager's acknowledgements. */
   #delegate({ deviceId, personNo }: Pager): void {
-    const { directory, home } = this.#o
+    const { directory, remoteCore } = this.#o
     const tokenHash = directory.sessions.get(pagerSessionId(deviceId))?.tokenHash
-    if (tokenHash !== undefined) home?.proven({ personNo, tokenHash, proof: null, nonce: '' }, deviceId)
+    if (tokenHash !== undefined) remoteCore?.proven({ personNo, tokenHash, proof: null, nonce: '' }, deviceId)
   }
 
   #review(deviceIds: Iterable<string> = this.#open.keys()): void {

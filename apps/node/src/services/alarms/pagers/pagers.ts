@@ -11,7 +11,7 @@ import {
 } from '@holdfast/api/contract/pagers'
 import type Database from 'better-sqlite3'
 import type { Part } from '../../../data/part.ts'
-import type { Home } from '../../../data/standing.ts'
+import type { RemoteCore } from '../../../data/standing.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import { newId } from '../../../platform/random.ts'
 import { callerActor } from '../../../state/commands.ts'
@@ -31,7 +31,7 @@ export interface PagersOptions {
   proposer: Pick<Proposer, 'propose'>
   presence: Pick<Presence, 'ofDevice' | 'deviceSeenAt' | 'edgesOf'>
   pagers: PagerRegistry
-  home: Home | null
+  remoteCore: RemoteCore | null
 }
 
 /** The procedures with which users manage their own pagers. */
@@ -77,7 +77,7 @@ class PagersService implements PagersApi {
   }
 
   async mine(caller: Caller, origin: Origin): Promise<PagerView[]> {
-    const { directory, presence, home } = this.#o
+    const { directory, presence, remoteCore } = this.#o
     return directory
       .devicesOf(caller.personId)
       .filter((device) => this.#isOwn(device, caller))
@@ -90,7 +90,7 @@ class PagersService implements PagersApi {
         approvalCode: approvalCode(device.thumbprint),
         isConnected: presence.ofDevice(device) !== 'offline',
         lastSeenAt: presence.deviceSeenAt(device),
-        ...(home === null && {
+        ...(remoteCore === null && {
           sites: pagerSites(this.#o, device),
           offlineAlertMinutes: this.#offlineAlertMinutes(device.id),
         }),
@@ -98,7 +98,7 @@ class PagersService implements PagersApi {
   }
 
   async test({ id }: { id: string }, caller: Caller): Promise<void> {
-    const { presence, proposer, pagers, home } = this.#o
+    const { presence, proposer, pagers, remoteCore } = this.#o
     const device = this.#own(id, caller)
     if (device.status === 'pending')
       throw new HoldfastError(
@@ -111,7 +111,7 @@ class PagersService implements PagersApi {
         msg`The pager ${device.name} is not connected. Check the subscription in the ntfy app and the phone’s network.`,
       )
     // An edge node answers this call only during an outage.
-    if (home !== null) pagers.ring(id)
+    if (remoteCore !== null) pagers.ring(id)
     else await proposer.propose('pager.test', callerActor(caller), { id })
   }
 

@@ -18,7 +18,7 @@ import { periodOf } from './period.ts'
 interface AlarmReportOptions {
   directory: Directory
   clock: Pick<Clock, 'now'>
-  standing: Pick<Standing, 'home'>
+  standing: Pick<Standing, 'remoteCore'>
   searcher: Pick<Searcher, 'askFor'>
   budgets: Pick<Budgets, 'demand' | 'hold' | 'spend'>
   liveAlarms: Pick<AlarmBoard, 'overlay' | 'update'>
@@ -52,7 +52,7 @@ export class AlarmReportService implements Part, AlarmReportApi {
       to,
       timeZone: query.timeZone,
       ...zoneWarningOf(query.timeZone),
-      partial: standing.home !== null,
+      partial: standing.remoteCore !== null,
       total,
       days: days.map((figures, index) => ({ date: dates[index]!, ...figures })),
       sources: sources.map(({ senderNo, ...figures }) => ({ ...this.#source(senderNo), ...figures })),

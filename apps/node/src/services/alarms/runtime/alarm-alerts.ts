@@ -34,7 +34,7 @@ export interface AlarmAlertsOptions {
   ages: AlarmAges
   directory: Directory
   alerts: Pick<Alerts, 'raise' | 'clear'>
-  standing: Pick<Standing, 'home' | 'leads'>
+  standing: Pick<Standing, 'remoteCore' | 'leads'>
   presence: Pick<Presence, 'reachOf' | 'version'>
 }
 
@@ -82,8 +82,8 @@ export class AlarmAlerts {
   check(): void {
     const { board, presence, standing } = this.#o
     const plan = new EscalationPlan(this.#o)
-    const leads = standing.home === null && standing.leads()
-    const reports = leads || standing.home?.state.isLive === false
+    const leads = standing.remoteCore === null && standing.leads()
+    const reports = leads || standing.remoteCore?.state.isLive === false
     const hasExamined = this.#agenda.run([board.version, presence.version, reports], (id) => {
       const current = board.open.get(id)
       this.#problems.delete(id)
@@ -108,7 +108,7 @@ export class AlarmAlerts {
     const problems: Problem[] = []
     let waitMs = Infinity
     for (const chain of plan.chainsOf(current)) {
-      if (standing.home !== null && !this.#isQueued(current, chain)) continue
+      if (standing.remoteCore !== null && !this.#isQueued(current, chain)) continue
       const { timer } = chain
       const answerMs =
         lastStep > 0 ? Math.min(alarm.ack.withinMs, patienceMs) - ages.ageMs(timer, lastStep) : 0

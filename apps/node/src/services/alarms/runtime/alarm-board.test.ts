@@ -13,11 +13,11 @@ test('an answer that commits while its alarm is read appears together with the c
   onTestFinished(() => void db.close())
   const clock = new TestClock()
   const board = new AlarmBoard({
-    ...{ db, clock, home: null, directory: machine.machine.directory },
+    ...{ db, clock, remoteCore: null, directory: machine.machine.directory },
     ages: new AlarmAges(clock, { read: () => undefined, note() {} }),
     presence: { isIsolated: false },
     conversations: { sentBefore: () => null },
-    roster: new Roster({ clock, home: null, directory: machine.machine.directory }),
+    roster: new Roster({ clock, remoteCore: null, directory: machine.machine.directory }),
   })
   const states = []
   await board.start({

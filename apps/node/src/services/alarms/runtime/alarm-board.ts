@@ -3,7 +3,7 @@ import type { Entry } from '@holdfast/api/contract/frames'
 import { isRewrite } from '@holdfast/api/contract/protocol'
 import type Database from 'better-sqlite3'
 import type { Listeners } from '../../../data/changes.ts'
-import type { Home } from '../../../data/standing.ts'
+import type { RemoteCore } from '../../../data/standing.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { lru } from '../../../platform/lru.ts'
 import { type Alarm, acknowledgementOf, dueStepOf, revisionId, timerOf } from '../../../state/alarms/alarm.ts'
@@ -61,7 +61,7 @@ export interface AlarmBoardOptions extends Omit<QueuedAlarmsOptions, 'rows'>, Al
   db: Database.Database
   clock: Clock
   ages: AlarmAges
-  home: Pick<Home, 'pending' | 'state'> | null
+  remoteCore: Pick<RemoteCore, 'pending' | 'state'> | null
 }
 
 /** The unacknowledged alarms in memory. It turns commits, a site's queued operations and spooled reports into changes of single alarms. */
@@ -346,7 +346,7 @@ export class AlarmBoard {
   }
 
   async #reload(): Promise<void> {
-    const queued = (this.#listener && (await this.#o.home?.pending(boardLimits.queuedEntries))) ?? []
+    const queued = (this.#listener && (await this.#o.remoteCore?.pending(boardLimits.queuedEntries))) ?? []
     if (this.#listener === null) return
     this.#queue = new Map(queued.filter(concernsAlarms).map((entry) => [keyOf(entry), entry]))
     this.#replay()

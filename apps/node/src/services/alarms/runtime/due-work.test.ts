@@ -54,16 +54,16 @@ async function runtime() {
       done(null)
     }
     const options = {
-      ...{ db, clock, directory, ages, home: null },
+      ...{ db, clock, directory, ages, remoteCore: null },
       presence: new Presence({ directory, clock, site: 'core' }),
-      roster: new Roster({ directory, db, clock, home: null }),
+      roster: new Roster({ directory, db, clock, remoteCore: null }),
       alerts: new Alerts(clock),
       conversations: { sentBefore: () => null, send: performFor, perform: performFor },
       log: { readIndex: async () => {} },
       proposer: {
         propose: async (name, actor, payload) => apply([commandTypes.control, name, actor, payload]),
       },
-      standing: { home: null, leads: () => true, readOnly: () => null, unfit: () => null },
+      standing: { remoteCore: null, leads: () => true, readOnly: () => null, unfit: () => null },
     }
     const board = new AlarmBoard(options)
     const [escalator, reopener, checker] = [Escalator, Reopener, AlarmAlerts].map(

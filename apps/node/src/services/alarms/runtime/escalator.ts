@@ -37,7 +37,7 @@ export interface EscalatorOptions {
   conversations: Pick<Conversations, 'send'>
   log: Pick<Log, 'readIndex'>
   proposer: Pick<Proposer, 'propose'>
-  standing: Pick<Standing, 'home' | 'leads' | 'readOnly' | 'unfit'>
+  standing: Pick<Standing, 'remoteCore' | 'leads' | 'readOnly' | 'unfit'>
   clock: Pick<Clock, 'monotonic'>
   logger: Logger
 }
@@ -136,7 +136,7 @@ export class Escalator {
           if (attempt.isPosted || outage !== null) continue
           waitMs = 0
           if (attempt.error !== null) pass.error ??= attempt.error
-          if (!standing.home?.state.isLive || ages.ageMs(timer, step) >= escalationLimits.siteGraceMs)
+          if (!standing.remoteCore?.state.isLive || ages.ageMs(timer, step) >= escalationLimits.siteGraceMs)
             this.#try({ alarm, help, step, target }, attempt)
         }
     }
@@ -174,7 +174,7 @@ export class Escalator {
     const clientId = escalationClientId(subject, step, target)
     if (board.overlay.get(alarmId({ from: policy.senderId ?? '', id: clientId })) !== undefined) return true
     // A member that is catching up may not have applied the acknowledgement yet.
-    if (standing.home === null) await log.readIndex()
+    if (standing.remoteCore === null) await log.readIndex()
     const current = board.open.get(alarm.id)
     const sender = directory.people.get(policy.senderId ?? '')
     const plan = new EscalationPlan(this.#o)

@@ -14,7 +14,7 @@ import type { TimelineRecorder } from './recorder.ts'
 export interface RoutingWatchOptions {
   directory: Directory
   clock: Pick<Clock, 'now'>
-  standing: Pick<Standing, 'leads' | 'readOnly' | 'home' | 'isGateway'>
+  standing: Pick<Standing, 'leads' | 'readOnly' | 'remoteCore' | 'isGateway'>
   presence: Pick<Presence, 'unreachableReason' | 'connectionsOf' | 'version'>
   roster: Pick<Roster, 'silences'>
   liveAlarms: Pick<AlarmBoard, 'open' | 'router'>
@@ -60,7 +60,7 @@ export class RoutingWatch implements BoardListener {
     if (!isWaiting(alarm) || !timeline.isOn) return
     if (previous && routingOf(previous) === routingOf(current) && isSubset(recipients, previous.recipients))
       return
-    const isCutOff = standing.home ? !standing.home.state.isLive : standing.readOnly() !== null
+    const isCutOff = standing.remoteCore ? !standing.remoteCore.state.isLive : standing.readOnly() !== null
     // A stored alarm that is new to a node without the leader comes from that node's start.
     const isNews = previous !== undefined || alarm.seq === 0
     if (standing.leads() || (isCutOff && isNews && !standing.isGateway)) this.#record(current, previous)

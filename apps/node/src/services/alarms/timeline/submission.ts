@@ -75,11 +75,14 @@ export class CoreSubmission implements Submission {
 }
 
 export class EdgeSubmission implements Submission {
-  readonly #o: { standing: Pick<Standing, 'peers' | 'home'>; clock: Pick<Clock, 'monotonic'> }
+  readonly #o: { standing: Pick<Standing, 'peers' | 'remoteCore'>; clock: Pick<Clock, 'monotonic'> }
   #n = 0
   #open: { timeoutAt: number; resolve(outcome: Outcome): void } | null = null
 
-  constructor(options: { standing: Pick<Standing, 'peers' | 'home'>; clock: Pick<Clock, 'monotonic'> }) {
+  constructor(options: {
+    standing: Pick<Standing, 'peers' | 'remoteCore'>
+    clock: Pick<Clock, 'monotonic'>
+  }) {
     this.#o = options
     options.standing.peers?.onStale(() => this.#open?.resolve(null))
     options.standing.peers?.on(timelineKind, (payload) => {
@@ -98,7 +101,7 @@ export class EdgeSubmission implements Submission {
 
   expire(): void {
     const { standing, clock } = this.#o
-    if (!standing.home?.state.isLive || clock.monotonic() > (this.#open?.timeoutAt ?? 0))
+    if (!standing.remoteCore?.state.isLive || clock.monotonic() > (this.#open?.timeoutAt ?? 0))
       this.#open?.resolve(null)
   }
 }

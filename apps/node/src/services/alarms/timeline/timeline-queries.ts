@@ -32,7 +32,7 @@ import type { TimelineWriter } from './timeline-writer.ts'
 interface TimelineQueriesOptions {
   db: Database.Database
   directory: Directory
-  standing: Pick<Standing, 'home'>
+  standing: Pick<Standing, 'remoteCore'>
   liveAlarms: Pick<AlarmBoard, 'overlay' | 'update'>
   timelineWriter: Pick<TimelineWriter, 'unstored'>
 }
@@ -85,7 +85,7 @@ export class TimelineQueries implements Part, AlarmTimelineApi {
       alarm: this.#summary(alarm),
       ...withNames(directory, [...events, ...steps].sort(inOrder)),
       isOwnOnly,
-      partial: standing.home !== null,
+      partial: standing.remoteCore !== null,
       truncated: own.length > timelineLimits.kinds || escalations.length > timelineLimits.escalations,
     }
   }

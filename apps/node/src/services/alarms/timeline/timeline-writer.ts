@@ -57,7 +57,7 @@ export class TimelineWriter implements Part {
     this.#o = options
     this.routing = isWorker ? null : new RoutingWatch(options)
     this.core = new CoreSubmission(options)
-    this.#submission = standing.home === null ? this.core : new EdgeSubmission(options)
+    this.#submission = standing.remoteCore === null ? this.core : new EdgeSubmission(options)
     this.#pending = new PendingRecords(clock, isWorker || standing.isGateway ? null : values)
     options.unstored.copies.onStored((id, message) => this.#pending.rename(id, alarmId(message)))
     options.timeline.onStored = (id, messageId) => this.#pending.rename(id, messageId)
@@ -95,7 +95,7 @@ export class TimelineWriter implements Part {
 
   get #canSubmit(): boolean {
     const { standing } = this.#o
-    return standing.readOnly() === null && standing.home?.state.isLive !== false
+    return standing.readOnly() === null && standing.remoteCore?.state.isLive !== false
   }
 
   #collect(): void {
@@ -108,7 +108,8 @@ export class TimelineWriter implements Part {
     const records = [...rings, ...timeline.take()]
     if (records.length === 0) return
     const { name } = nodeCalls.find(undefined)
-    const place = standing.home === null ? { node: name } : placeOf({ name, isGateway: standing.isGateway })
+    const place =
+      standing.remoteCore === null ? { node: name } : placeOf({ name, isGateway: standing.isGateway })
     for (const record of records) Object.assign(record.detail, place)
     const dropped = this.#pending.add(records)
     if (dropped > 0)

@@ -94,7 +94,7 @@ async function nodeBehind(
     proofs,
     sleep: (ms) => delays.sleep(ms),
     requireNewest: async () => behind(machine, passwordHash),
-    home: offline ? { offline: { ...offline, has: () => true } } : null,
+    remoteCore: offline ? { offline: { ...offline, has: () => true } } : null,
   })
   const login = (name: string, secret = password) =>
     auth.login({ name, password: secret, cookie: false }, origin)

@@ -15,7 +15,7 @@ import type { PasskeyLogin } from '@holdfast/api/contract/factors'
 import type { IdentityProvider } from '@holdfast/api/contract/identities'
 import { plainName } from '@holdfast/api/contract/name-text'
 import type { AccountLanguages } from '@holdfast/api/contract/preferences'
-import type { Home } from '../../../data/standing.ts'
+import type { RemoteCore } from '../../../data/standing.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { DeviceRecord, PersonRecord } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
@@ -51,10 +51,10 @@ export type AuthOptions = PasswordOptions &
   RecoveryCodeOptions &
   SecondFactorOptions &
   Omit<ThrottleOptions, 'isEdge'> &
-  Omit<SessionLifecycleOptions, 'home'> & {
+  Omit<SessionLifecycleOptions, 'remoteCore'> & {
     dpop: DpopVerifier
     /** Set only on an edge node, which checks sign-ins itself only during an outage. */
-    home?: { offline: Pick<Home['offline'], 'has' | 'leaseMs' | 'isLeaseOver'> } | null
+    remoteCore?: { offline: Pick<RemoteCore['offline'], 'has' | 'leaseMs' | 'isLeaseOver'> } | null
   }
 
 /** A directory account has a `method`, `loginNames` and no `hash`. */
@@ -78,7 +78,7 @@ export class AuthService implements AuthApi {
     this.passkey = new PasskeyMethod(options)
     this.recoveryCode = new RecoveryCodeMethod(options)
     this.secondFactor = new SecondFactorMethod(options)
-    this.throttle = new Throttle({ ...options, isEdge: Boolean(options.home) })
+    this.throttle = new Throttle({ ...options, isEdge: Boolean(options.remoteCore) })
     this.lifecycle = new SessionLifecycle(options)
   }
 
@@ -90,7 +90,7 @@ export class AuthService implements AuthApi {
     // Without a quorum the result cannot be stored and clients retry, so fail before hashing or counting the attempt.
     this.o.proposer.admit()
     const shown = await shownDevice(this.o, value.proof, 'auth.login')
-    const { home } = this.o
+    const { remoteCore } = this.o
     const { name, loginName } = await this.resolveName(value.name, origin)
     const known = this.throttle.knownSource(name, { browser: origin.browser, device: shown.device })
     const signIn = async () => {
@@ -99,7 +99,7 @@ export class AuthService implements AuthApi {
         known === null
           ? ({ rank: 'stranger', who: addressKey(origin.remote) } as const)
           : ({ rank: 'known', who: plainName(name) } as const)
-      const { person, hash, method, loginNames }: Identified = home
+      const { person, hash, method, loginNames }: Identified = remoteCore
         ? await this.password.identify({ ...value, name }, queue)
         : await this.identify(value, loginName, { queue, remote: origin.remote })
       const device = ownDevice(shown, { person, isBrowser: value.cookie })
@@ -120,7 +120,7 @@ export class AuthService implements AuthApi {
     try {
       return await this.throttle.guessable({ name, remote: origin.remote, known }, signIn)
     } catch (error) {
-      throw home && isWrong(error) ? cachedPasswordDiffers() : error
+      throw remoteCore && isWrong(error) ? cachedPasswordDiffers() : error
     }
   }
 
@@ -263,9 +263,9 @@ export class AuthService implements AuthApi {
     typed: string,
     { remote }: Origin,
   ): Promise<{ name: string; loginName: string | null }> {
-    const { directory, home } = this.o
+    const { directory, remoteCore } = this.o
     const person = directory.personNamed(typed) ?? directoryPerson(directory, typed)
-    if (person || home || !this.ldap.isEnabled || !/[\\@]/.test(typed))
+    if (person || remoteCore || !this.ldap.isEnabled || !/[\\@]/.test(typed))
       return { name: person?.name ?? typed, loginName: null }
     const loginName = await this.throttle.lookup(remote, () => this.ldap.loginNameOf(typed))
     if (loginName === null) return { name: typed, loginName }
@@ -297,12 +297,12 @@ export class AuthService implements AuthApi {
     { device, refusal }: ShownDevice,
     { remote }: Origin,
   ): void {
-    const { home, directory, logger } = this.o
-    if (!home) return
+    const { remoteCore, directory, logger } = this.o
+    if (!remoteCore) return
     // An invalid proof has its own reason, such as a wrong clock.
     if (!cookie && refusal instanceof HoldfastError && refusal.message !== notYourKey) throw refusal
     const person = activePerson(directory, name)
-    const error = offlineRefusal(home.offline, {
+    const error = offlineRefusal(remoteCore.offline, {
       hasDevice: device?.status === 'approved' && device.personId === person?.id,
       hasPassword: this.password.isSet(person?.id ?? ''),
     })

@@ -3,7 +3,7 @@ import type { Caller, Origin } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { factorRequired } from '@holdfast/api/contract/factors'
 import type { SessionCutoffs } from '@holdfast/api/contract/session-expiry'
-import type { Home } from '../../../data/standing.ts'
+import type { RemoteCore } from '../../../data/standing.ts'
 import type { FacilityTime } from '../../../log/facility-time.ts'
 import { ReadBarrier } from '../../../log/read-barrier.ts'
 import { addressesOf, Networks } from '../../../platform/networks.ts'
@@ -97,7 +97,7 @@ export class SessionGuard {
   private readonly restoredAt: () => number | null
   private readonly use: Pick<SessionUse, 'used' | 'shown'> | undefined
   private readonly proofs: Pick<ProofsHere, 'has'> | undefined
-  private readonly home: Pick<Home, 'find' | 'offline' | 'proven'> | null
+  private readonly remoteCore: Pick<RemoteCore, 'find' | 'offline' | 'proven'> | null
   private readonly failover: Pick<BrowserFailover, 'open'> | null
 
   constructor(options: {
@@ -114,12 +114,12 @@ export class SessionGuard {
     /** Proofs that could not be stored. */
     proofs?: Pick<ProofsHere, 'has'>
     /** Of an edge node: home, which has the sessions. */
-    home?: Pick<Home, 'find' | 'offline' | 'proven'> | null
+    remoteCore?: Pick<RemoteCore, 'find' | 'offline' | 'proven'> | null
     /** Of a cluster member. */
     failover?: Pick<BrowserFailover, 'open'> | null
   }) {
     this.failover = options.failover ?? null
-    this.home = options.home ?? null
+    this.remoteCore = options.remoteCore ?? null
     this.use = options.use
     this.proofs = options.proofs
     this.barrier = new ReadBarrier(options.catchUp ?? (() => Promise.resolve()))
@@ -143,9 +143,9 @@ export class SessionGuard {
       await this.demandProof(session, origin.remote, proof, { tokenHash: hashToken(token), method, path })
     else if (proof !== null) deviceId = await this.shownDevice(session, proof, { method, path })
     const caller = this.caller(session, origin.remote, deviceId)
-    if (caller.can !== undefined && this.home !== null) {
+    if (caller.can !== undefined && this.remoteCore !== null) {
       const personNo = this.directory.people.get(caller.personId)?.no ?? 0
-      this.home.proven({ personNo, tokenHash: hashToken(token), proof: null, nonce: '' }, null)
+      this.remoteCore.proven({ personNo, tokenHash: hashToken(token), proof: null, nonce: '' }, null)
     }
     return caller
   }
@@ -173,7 +173,7 @@ export class SessionGuard {
     const session = await this.sessionOf(token, remote)
     const caller = await this.admit(session, { proof, remote, nonce })
     const personNo = this.directory.people.get(caller.personId)?.no ?? 0
-    this.home?.proven({ personNo, tokenHash: hashToken(token), proof, nonce }, caller.deviceId)
+    this.remoteCore?.proven({ personNo, tokenHash: hashToken(token), proof, nonce }, caller.deviceId)
     return caller
   }
 
@@ -289,9 +289,12 @@ export class SessionGuard {
     const person = directory.people.get(session.personId)
     if (person && !isAllowedFrom(person.networks, open.remote))
       return { error: addressRefused(open.remote), mayReturn: false }
-    if (!open.factorDue?.isOver && person && factorDue(directory, person, this.home !== null)?.isOver)
+    if (!open.factorDue?.isOver && person && factorDue(directory, person, this.remoteCore !== null)?.isOver)
       return { error: factorRequired(), mayReturn: !open.talks }
-    if (person === undefined || (this.home?.offline.has(session.id) ? 'member' : person.role) !== open.role)
+    if (
+      person === undefined ||
+      (this.remoteCore?.offline.has(session.id) ? 'member' : person.role) !== open.role
+    )
       return { error: new HoldfastError('session-ended', 'Your role has changed.'), mayReturn: true }
     if (person.mustChange && !open.mustChange) return { error: mustChangePassword(), mayReturn: true }
     return null
@@ -335,8 +338,9 @@ export class SessionGuard {
   async find(tokenHash: string, unknown?: () => HoldfastError, remote = ''): Promise<SessionRecord> {
     const { sessionsByHash } = this.directory
     const find = () =>
-      sessionsByHash.get(tokenHash) ?? (this.home ? sessionsByHash.get(verifierOf(tokenHash)) : undefined)
-    return await this.lookUp(find, () => this.home?.find(tokenHash, remote) ?? this.newest(), unknown)
+      sessionsByHash.get(tokenHash) ??
+      (this.remoteCore ? sessionsByHash.get(verifierOf(tokenHash)) : undefined)
+    return await this.lookUp(find, () => this.remoteCore?.find(tokenHash, remote) ?? this.newest(), unknown)
   }
 
   /** @param refresh updates this node's sessions; false if it could not */
@@ -352,7 +356,7 @@ export class SessionGuard {
       if (session === undefined && !certain)
         throw new HoldfastError(
           'no-quorum',
-          this.home
+          this.remoteCore
             ? 'The link to the core is down, so this site cannot verify your session or token. Try again when the link is restored. A person can try signing in here instead.'
             : 'This node cannot reach the other nodes to verify your session. Try another node.',
           { retryAfterMs: 1000 },
@@ -374,7 +378,7 @@ export class SessionGuard {
    * @throws HoldfastError `no-quorum`
    */
   async requireNewest(): Promise<void> {
-    await (this.home ? this.barrier.attempt() : this.barrier.require())
+    await (this.remoteCore ? this.barrier.attempt() : this.barrier.require())
   }
 
   /** The approved device whose key a session without one shows; null while the device waits for its approval. */
@@ -454,9 +458,9 @@ export class SessionGuard {
       throw new HoldfastError('session-ended', 'This session has ended; sign in again.')
     this.demandNetwork(person, remote)
     this.use?.used(session)
-    const due = factorDue(this.directory, person, this.home !== null)
+    const due = factorDue(this.directory, person, this.remoteCore !== null)
     const { can } = person
-    const isOffline = this.home?.offline.has(session.id) === true
+    const isOffline = this.remoteCore?.offline.has(session.id) === true
     const isProven =
       can === null &&
       !isOffline &&

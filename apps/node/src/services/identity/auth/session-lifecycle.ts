@@ -1,7 +1,7 @@
 import type { SessionView, SignedIn } from '@holdfast/api/contract/auth'
 import type { Caller, Origin } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import type { Home } from '../../../data/standing.ts'
+import type { RemoteCore } from '../../../data/standing.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import { isWithoutMajority } from '../../../log/settle.ts'
 import type { Clock } from '../../../platform/clock.ts'
@@ -21,7 +21,7 @@ export interface SessionLifecycleOptions {
   /** Holds re-authentications in memory while there is no quorum. */
   proofs: Pick<ProofsHere, 'add'>
   /** Set only on an edge node. */
-  home?: { offline: Pick<Home['offline'], 'has'> } | null
+  remoteCore?: { offline: Pick<RemoteCore['offline'], 'has'> } | null
 }
 
 export type SessionRequest = Origin & {
@@ -43,9 +43,9 @@ export class SessionLifecycle {
 
   async open(person: PersonRecord, device: DeviceRecord | null, request: SessionRequest): Promise<SignedIn> {
     const { session, secrets } = newSession(person, device, { ...request, ...this.#lifetime() })
-    const { proposer, directory, home } = this.#o
+    const { proposer, directory, remoteCore } = this.#o
     await proposer.propose('session.create', actorOf(person, request), session)
-    const isOffline = home?.offline.has(session.id) === true
+    const isOffline = remoteCore?.offline.has(session.id) === true
     return {
       ...secrets,
       ...loginResult(isOffline ? { ...person, role: 'member' } : person, session, device),

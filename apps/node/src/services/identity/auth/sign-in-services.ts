@@ -1,7 +1,7 @@
 import type { Services } from '@holdfast/api/contract/services'
 import type { Authority } from '../../../data/authority.ts'
 import type { Part } from '../../../data/part.ts'
-import type { Home } from '../../../data/standing.ts'
+import type { RemoteCore } from '../../../data/standing.ts'
 import { beganAt } from '../../../state/branches.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
 import { DpopVerifier } from '../../../trust/dpop.ts'
@@ -20,7 +20,7 @@ import { SessionGuard } from './session-guard.ts'
 import { SessionUse } from './session-use.ts'
 
 interface SignInOptions {
-  home: Home | null
+  remoteCore: RemoteCore | null
   /** Ids of the sessions that have connections now. */
   openSessions: () => Iterable<string>
   /** Only on a cluster member: whether it receives another member's heartbeats. */
@@ -28,7 +28,7 @@ interface SignInOptions {
 }
 
 /** Builds what finds out who somebody is: passwords, second factors, sessions and the proofs of devices. */
-export function signInServices(core: Authority, { home, openSessions, isAlive }: SignInOptions) {
+export function signInServices(core: Authority, { remoteCore, openSessions, isAlive }: SignInOptions) {
   const { folder, log, directory, clock, machineClock, logger, proposer, db, passwords } = core
   const dpop = new DpopVerifier(
     machineClock,
@@ -64,7 +64,7 @@ export function signInServices(core: Authority, { home, openSessions, isAlive }:
     security,
     clock,
     catchUp: () => log.readIndex(),
-    home,
+    remoteCore,
     restoredAt: () => Math.max(0, ...[...directory.nodes.keys()].map((id) => beganAt(db, id) ?? 0)) || null,
   })
   const newest = () => sessions.newest()
@@ -101,7 +101,7 @@ export function signInServices(core: Authority, { home, openSessions, isAlive }:
     factors,
     proofs,
     requireNewest,
-    home,
+    remoteCore,
   })
   const terminals = new Terminals({
     clock,

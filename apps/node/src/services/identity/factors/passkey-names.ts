@@ -35,10 +35,10 @@ export function passkeyNames(
   const ofEdges = [domain, isOverlap ? ca?.formerDomain : null].flatMap((each) =>
     each == null ? [] : joined.map(({ name }) => hostOf(name, each)),
   )
-  const ofHome = hasGateways ? [...hostnames, ...inDomain] : [...inDomain, ...hostnames]
+  const ofCore = hasGateways ? [...hostnames, ...inDomain] : [...inDomain, ...hostnames]
   // People at a site may reach nothing but their edge node.
   const ofSite = through?.isGateway === false && domain !== null ? [hostOf(through.name, domain)] : []
-  const ofFacility = [...ofSite, ...ofHome, ...ofEdges]
+  const ofFacility = [...ofSite, ...ofCore, ...ofEdges]
   // A site name above one of these would become its relying party, and invalidate the existing passkeys.
   const siteNames = [
     ...coreSiteNames(directory),

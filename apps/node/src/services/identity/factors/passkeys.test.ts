@@ -5,7 +5,7 @@ import { Passkeys } from './passkeys.ts'
 
 const anna = { id: 'p_1', name: 'anna', displayName: 'Anna' }
 const names = ['node1.hall.internal', 'hall.internal', 'localhost']
-const home = { host: 'node1.hall.internal' }
+const core = { host: 'node1.hall.internal' }
 const page: Behaviour = { origin: 'https://node1.hall.internal:7443' }
 const refused = (text: string) =>
   expect.objectContaining({ code: 'proof-invalid', message: expect.stringContaining(text) })
@@ -14,7 +14,7 @@ function node() {
   const clock = new TestClock()
   const passkeys = new Passkeys({ clock, names: () => names, facility: () => 'Hall' })
   const add = async (device: SoftPasskey, behaviour = page) =>
-    passkeys.created(device.create(passkeys.creation(home, anna, []), behaviour), anna.id)
+    passkeys.created(device.create(passkeys.creation(core, anna, []), behaviour), anna.id)
   return { clock, passkeys, add }
 }
 
@@ -38,7 +38,7 @@ test.each<[what: string, behaviour: Behaviour, why: string]>([
   const { passkeys, add } = node()
   const device = new SoftPasskey()
   const stored = await add(device)
-  const shown = device.show(passkeys.request(home), behaviour)
+  const shown = device.show(passkeys.request(core), behaviour)
   await expect(passkeys.proven(shown, stored)).rejects.toEqual(refused(why))
   await expect(add(new SoftPasskey(), behaviour)).rejects.toEqual(refused(why))
 })
@@ -47,11 +47,11 @@ test('neither another key, another node’s challenge, nor an old one is taken',
   const { clock, passkeys, add } = node()
   const device = new SoftPasskey()
   const stored = await add(device)
-  const foreign = { ...new SoftPasskey().show(passkeys.request(home), page), id: device.id, rawId: device.id }
+  const foreign = { ...new SoftPasskey().show(passkeys.request(core), page), id: device.id, rawId: device.id }
   await expect(passkeys.proven(foreign, stored)).rejects.toEqual(refused('signature is invalid'))
-  const elsewhere = device.show(node().passkeys.request(home), page)
+  const elsewhere = device.show(node().passkeys.request(core), page)
   await expect(passkeys.proven(elsewhere, stored)).rejects.toEqual(refused('challenge'))
-  const late = device.show(passkeys.request(home), page)
+  const late = device.show(passkeys.request(core), page)
   clock.advance(5 * 60_000)
   await expect(passkeys.proven(late, stored)).rejects.toEqual(refused('challenge'))
 })

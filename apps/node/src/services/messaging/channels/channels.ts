@@ -23,7 +23,7 @@ import { demand, errorOf } from '@holdfast/api/contract/permissions/refusal'
 import { mayDisconnect } from '@holdfast/api/contract/permissions/sources'
 import type Database from 'better-sqlite3'
 import type { Part } from '../../../data/part.ts'
-import type { Home } from '../../../data/standing.ts'
+import type { RemoteCore } from '../../../data/standing.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import { newId } from '../../../platform/random.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
@@ -59,13 +59,13 @@ export class ChannelsService implements Part {
     directory: Directory
     proposer: Proposer
     views: ChannelViews
-    home: Home | null
+    remoteCore: RemoteCore | null
   }) {
     this.directory = options.directory
     this.proposer = options.proposer
     this.views = options.views
     this.alarms = AlarmRows.of(options.db)
-    this.isEdge = options.home !== null
+    this.isEdge = options.remoteCore !== null
   }
 
   async list(query: ListQuery, caller: Caller): Promise<Page<ChannelView>> {

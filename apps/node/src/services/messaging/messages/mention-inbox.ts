@@ -5,7 +5,7 @@ import { editedData } from '@holdfast/api/contract/message-data'
 import type { MentionView, MessagesMentions } from '@holdfast/api/contract/messages'
 import { priorities } from '@holdfast/api/contract/names'
 import { operations } from '@holdfast/api/contract/operations'
-import type { Home } from '../../../data/standing.ts'
+import type { RemoteCore } from '../../../data/standing.ts'
 import type { Searcher } from '../../../reader/searcher.ts'
 import { firstReadable, mayRead } from '../../../state/conversation.ts'
 import type { Directory } from '../../../state/directory.ts'
@@ -17,7 +17,7 @@ interface MentionInboxOptions {
   searcher: Pick<Searcher, 'askFor'>
   views: ChannelViews
   budgets: Pick<Budgets, 'demand' | 'spend'>
-  home: Pick<Home, 'pending'> | null
+  remoteCore: Pick<RemoteCore, 'pending'> | null
 }
 
 /** The messages that mention a user, from the channels and sequences that the user may read. It shares the time budget of searches. */
@@ -62,8 +62,8 @@ export class MentionInbox {
 
   /** At an edge node: puts the queued messages first, and applies queued edits and deletions. */
   async #withQueue(stored: Entry[]): Promise<Entry[]> {
-    const { directory, home } = this.#o
-    const queue = ((await home?.pending()) ?? []).map((operation) => ({
+    const { directory, remoteCore } = this.#o
+    const queue = ((await remoteCore?.pending()) ?? []).map((operation) => ({
       channel: directory.channelsByNo.get(operation.channelNo)?.id ?? '',
       id: operation.clientId,
       from: directory.peopleByNo.get(operation.personNo)?.id ?? '',

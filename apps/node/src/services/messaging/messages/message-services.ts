@@ -1,5 +1,5 @@
 import type { Authority } from '../../../data/authority.ts'
-import type { Home } from '../../../data/standing.ts'
+import type { RemoteCore } from '../../../data/standing.ts'
 import { ChannelViews } from '../channels/channel-views.ts'
 import { Conversations, type ConversationsOptions } from './conversations.ts'
 import { MarkCollector } from './mark-collector.ts'
@@ -9,11 +9,11 @@ import { Searches } from './searches.ts'
 
 interface MessageOptions
   extends Pick<ConversationsOptions, 'budgets' | 'slices' | 'audience' | 'spread' | 'roster'> {
-  home: Home | null
+  remoteCore: RemoteCore | null
 }
 
 /** Builds what every way of reading and writing messages goes through. */
-export function messageServices(core: Authority, { home, ...options }: MessageOptions) {
+export function messageServices(core: Authority, { remoteCore, ...options }: MessageOptions) {
   const { log, reader, searcher, directory, db, metrics, clock, proposer, disk } = core
   const marks = new MarkCollector(log)
   const views = new ChannelViews(directory, db)
@@ -28,7 +28,7 @@ export function messageServices(core: Authority, { home, ...options }: MessageOp
     metrics,
     clock,
     refusal: () => disk.refusal(),
-    isDisconnected: () => home?.state.isLive === false,
+    isDisconnected: () => remoteCore?.state.isLive === false,
   })
   const { budgets } = options
   const searches = new Searches(searcher, budgets)
@@ -39,9 +39,9 @@ export function messageServices(core: Authority, { home, ...options }: MessageOp
     conversations,
     proposer,
     db,
-    home,
+    remoteCore,
     searches,
-    inbox: new MentionInbox({ directory, searcher, views, budgets, home }),
+    inbox: new MentionInbox({ directory, searcher, views, budgets, remoteCore }),
   })
   return { marks, views, conversations, messages }
 }

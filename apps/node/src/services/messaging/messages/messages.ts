@@ -26,7 +26,7 @@ import type {
 import type { OperationFrame } from '@holdfast/api/contract/operations'
 import { type ZoneWarning, zoneWarningOf } from '@holdfast/api/contract/time-zone'
 import type Database from 'better-sqlite3'
-import type { Home } from '../../../data/standing.ts'
+import type { RemoteCore } from '../../../data/standing.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { newId } from '../../../platform/random.ts'
@@ -58,7 +58,7 @@ interface MessagesOptions {
   proposer: Proposer
   db: Database.Database
   /** Of an edge node, where messages wait that are in no index yet. */
-  home: Pick<Home, 'pending' | 'offline'> | null
+  remoteCore: Pick<RemoteCore, 'pending' | 'offline'> | null
 }
 
 /** Messages outside the client protocol: pages, search, marks, pins, and what was set aside. Only what the caller is a member of. */
@@ -72,7 +72,7 @@ export class MessagesService {
     this.receiptLists = new Receipts(options)
     this.undelivered = new Undelivered({
       ...options,
-      isEdge: options.home !== null,
+      isEdge: options.remoteCore !== null,
       perform: (frame, caller) => this.perform(frame, caller),
     })
   }
@@ -159,7 +159,7 @@ export class MessagesService {
     limit: number,
   ): Promise<Omit<SearchHit, 'channelTitle' | 'fromName'>[]> {
     const wanted = wantedIn(text)
-    const all = text !== '' && wanted.length === 0 ? [] : ((await this.options.home?.pending()) ?? [])
+    const all = text !== '' && wanted.length === 0 ? [] : ((await this.options.remoteCore?.pending()) ?? [])
     return all
       .toReversed()
       .flatMap(({ channelNo, personNo, clientId: id, at, name, body, data, views: files = [] }) => {
@@ -240,11 +240,11 @@ export class MessagesService {
   }
 
   async pin(value: MessagePin, caller: Caller): Promise<void> {
-    const { conversations, proposer, home } = this.options
+    const { conversations, proposer, remoteCore } = this.options
     conversations.admit('pin', value.channel, this.personNo(caller))
-    if (home === null) return void (await proposer.propose('message.pin', callerActor(caller), value))
+    if (remoteCore === null) return void (await proposer.propose('message.pin', callerActor(caller), value))
     // An edge node answers this call only during an outage.
-    if (home.offline.has(caller.sessionId))
+    if (remoteCore.offline.has(caller.sessionId))
       throw new HoldfastError(
         'forbidden',
         'A session opened during an outage must sign its writes. Pin in the browser, or with "holdfast pin".',

@@ -4,7 +4,7 @@ import type { DiscoverySettings, PeerView } from '@holdfast/api/contract/discove
 import type { Config } from '../../../config/config.ts'
 import type { Listeners } from '../../../data/changes.ts'
 import type { News, Part } from '../../../data/part.ts'
-import type { Home } from '../../../data/standing.ts'
+import type { RemoteCore } from '../../../data/standing.ts'
 import type { StateView } from '../../../data/state-view.ts'
 import { httpsUrl } from '../../../platform/addresses.ts'
 import { version } from '../../../platform/version.ts'
@@ -25,7 +25,7 @@ export interface AnnouncedOptions {
   siteName: string
   httpsPort: () => number
   /** At an edge node; null elsewhere. */
-  home: Pick<Home, 'state'> | null
+  remoteCore: Pick<RemoteCore, 'state'> | null
 }
 
 /** Is told where somebody may be a copy of this node. */
@@ -118,7 +118,7 @@ export class Announced implements Part {
       sign: (bytes) => sign('sha256', bytes, { key, dsaEncoding: 'ieee-p1363' }),
       settings: nodeSettings.read().discovery,
       log: logger,
-      others: () => this.#atHome(),
+      others: () => this.#atCore(),
       onCopy: (address, port) => this.#copies?.suspect(address, port),
       formerIds: restoredFrom(db, folder.identity.nodeId),
       ports: { beacon: config.beaconPort },
@@ -128,14 +128,14 @@ export class Announced implements Part {
   }
 
   /** Their clients here may reach them too, if only as long as this node is away. */
-  #atHome(): OtherNode[] {
-    const { home, core, siteName } = this.#o
-    if (home === null) return []
+  #atCore(): OtherNode[] {
+    const { remoteCore, core, siteName } = this.#o
+    if (remoteCore === null) return []
     const { directory, db, folder } = core
     const certificateOf = db.prepare('SELECT certificate FROM node WHERE id = ?').pluck()
     return [...directory.nodes.values()].flatMap(({ id, name, address, httpsPort, version: runs }) => {
       const certificate = String(certificateOf.get(id) ?? '')
-      const at = address !== null && httpsPort !== null ? httpsUrl(address, httpsPort) : home.state.url
+      const at = address !== null && httpsPort !== null ? httpsUrl(address, httpsPort) : remoteCore.state.url
       if (certificate === '' || !URL.canParse(at)) return []
       const { hostname, port } = new URL(at)
       const host = hostname.replace(/^\[|\]$/g, '')

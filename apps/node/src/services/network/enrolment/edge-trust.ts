@@ -2,7 +2,7 @@ import { isIP } from 'node:net'
 import { hostOf } from '@holdfast/api/contract/domain'
 import { type EdgeCertify, edgeNames } from '@holdfast/api/contract/edges'
 import type { Authority } from '../../../data/authority.ts'
-import type { HomePlace } from '../../../data/home-place.ts'
+import type { CoreAddress } from '../../../data/core-address.ts'
 import type { EdgeLog } from '../../../edge/edge-log.ts'
 import { knownNames } from '../../../state/ca-change.ts'
 import { createKeyPair } from '../../../trust/ca.ts'
@@ -24,7 +24,7 @@ export function certificateRequest({ nodeName, hostnames, ipAddresses }: NodeNam
 export class EdgeTrust {
   readonly #core: Pick<Authority, 'folder' | 'directory'>
   readonly #log: Pick<EdgeLog, 'requests'>
-  readonly #home: HomePlace
+  readonly #coreAddress: CoreAddress
   /** The last request that the core answered in this process. It is not repeated, since the core omits names that are already taken. */
   #asked = ''
   #wasOverlap = false
@@ -32,11 +32,11 @@ export class EdgeTrust {
   constructor(
     core: Pick<Authority, 'folder' | 'directory'>,
     log: Pick<EdgeLog, 'requests'>,
-    home: HomePlace,
+    remoteAddress: CoreAddress,
   ) {
     this.#core = core
     this.#log = log
-    this.#home = home
+    this.#coreAddress = remoteAddress
   }
 
   /** The CAs that may have issued the core's certificate, as PEM. There are 2 while the CA is being replaced. */
@@ -54,7 +54,7 @@ export class EdgeTrust {
     const { hostnames, ipAddresses } = folder.names()
     const { nodeName } = folder.identity
     const more = [
-      ...(this.#home.address === undefined ? [] : [this.#home.address]),
+      ...(this.#coreAddress.address === undefined ? [] : [this.#coreAddress.address]),
       ...(domain === null ? [] : [hostOf(nodeName, domain)]),
     ]
     const names = {

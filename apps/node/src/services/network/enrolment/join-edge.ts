@@ -3,8 +3,8 @@ import { askToJoin } from '../../../cluster/join/ask-facility.ts'
 import { decodeEdgeCode } from '../../../cluster/join/join-code.ts'
 import { readEnvironment } from '../../../config/env.ts'
 import { loadConfig } from '../../../config/load-config.ts'
+import { keepCoreAddress } from '../../../data/core-address.ts'
 import { type DataFolder, openDataFolder } from '../../../data/data-folder.ts'
-import { keepHomePlace } from '../../../data/home-place.ts'
 import { NodeValues } from '../../../data/node-values.ts'
 import { ownNames } from '../../../data/own-names.ts'
 import { lineBounds } from '../../../edge/link/core-link.ts'
@@ -67,17 +67,18 @@ export async function enterAsEdge(
     publicNames,
   }: Omit<EdgeJoinOptions, 'dataDir'> & { publicNames: readonly string[] },
 ): Promise<JoinedEdge> {
-  const home = decodeEdgeCode(code)
+  const remoteAddress = decodeEdgeCode(code)
   // The key is stored first, so that a retry after a crash presents the same key.
   const key = await makeEdgeKey(folder.path)
   const names = ownNames(address === undefined ? publicNames : [...publicNames, address])
   const { request, webKey } = certificateRequest({ nodeName, ...names })
   const { edgeId, facility, ca, own } = await askToJoin(
-    home,
-    ({ edges }) => edges.join.mutate({ ...request, version, secret: home.secret, key: key.thumbprint }),
+    remoteAddress,
+    ({ edges }) =>
+      edges.join.mutate({ ...request, version, secret: remoteAddress.secret, key: key.thumbprint }),
     lineBounds,
   )
-  if (fingerprint(ca).hex !== home.caFingerprint)
+  if (fingerprint(ca).hex !== remoteAddress.caFingerprint)
     throw new HoldfastError(
       'wrong-code',
       'The CA of this facility was replaced; invite this edge node again.',
@@ -93,11 +94,11 @@ export async function enterAsEdge(
     )
     await keepCourierKey(folder.path, own.courierKey)
   }
-  const urls = home.members.map((member) => httpsUrl(member.address, member.httpsPort))
+  const urls = remoteAddress.members.map((member) => httpsUrl(member.address, member.httpsPort))
   // This last step is atomic: once it commits, the node is an edge node.
   folder.nodeDb.transaction(() => {
     folder.saveIdentity({ ...folder.identity, nodeName, facility })
-    keepHomePlace(new NodeValues(folder.nodeDb, systemClock), {
+    keepCoreAddress(new NodeValues(folder.nodeDb, systemClock), {
       edgeId,
       urls,
       ...(address !== undefined && { address }),

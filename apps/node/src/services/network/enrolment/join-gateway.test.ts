@@ -13,7 +13,7 @@ import { createTrust } from '../../../trust/files.ts'
 import { joinAsGateway } from './join-gateway.ts'
 
 /** A node whose grant makes invitations, and which refuses who comes with one, each time for the next reason. */
-async function startHome(refusals: readonly string[]) {
+async function startCore(refusals: readonly string[]) {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-gateway-'))
   const { authority, node } = await createTrust(folder, {
     ...{ facility: 'Pier', nodeName: 'one', hostnames: ['localhost'], ipAddresses: ['127.0.0.1'] },
@@ -53,14 +53,14 @@ async function startHome(refusals: readonly string[]) {
 }
 
 test('regression: a gateway keeps its invitation while home is busy, and asks for another one when that was replaced', async () => {
-  const { asked, enter } = await startHome(['busy', 'wrong-code', 'forbidden'])
+  const { asked, enter } = await startCore(['busy', 'wrong-code', 'forbidden'])
   await expect(enter()).rejects.toMatchObject({ code: 'forbidden' })
   const [use, join] = ['/trpc/grants.use', '/trpc/edges.join']
   expect(asked).toEqual([use, join, join, use, join])
 })
 
 test('regression: a gateway whose data folder cannot be used does not use up the grant', async () => {
-  const { asked, dataDir, enter } = await startHome([])
+  const { asked, dataDir, enter } = await startCore([])
   using _ = { [Symbol.dispose]: () => lock.release() }
   const lock = acquireLock(dataDir)
   await expect(enter()).rejects.toThrow(dataDir)

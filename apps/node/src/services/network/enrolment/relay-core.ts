@@ -1,19 +1,19 @@
-import { type HomePlace, keepHomePlace } from '../../../data/home-place.ts'
+import { type CoreAddress, keepCoreAddress } from '../../../data/core-address.ts'
 import type { Host } from '../../../data/host.ts'
-import type { HomeNodes } from '../../../edge/link/relay-link.ts'
+import type { CoreNodes } from '../../../edge/link/relay-link.ts'
 import { httpsUrl } from '../../../platform/addresses.ts'
 import { trustPaths } from '../../../trust/files.ts'
 import { writePrivately } from '../../../trust/private-files.ts'
 
-export type RelayPlace = HomePlace & { relay: HomeNodes }
+export type RelayAddress = CoreAddress & { relay: CoreNodes }
 
 /** Holds a relay's knowledge of the core, and persists it for the next start: the core nodes' addresses, and their CAs. */
 export class RelayCore {
   readonly name = 'home'
   readonly #host: Pick<Host, 'folder' | 'values' | 'logger'>
-  #place: RelayPlace
+  #place: RelayAddress
 
-  constructor(host: Pick<Host, 'folder' | 'values' | 'logger'>, place: RelayPlace) {
+  constructor(host: Pick<Host, 'folder' | 'values' | 'logger'>, place: RelayAddress) {
     this.#host = host
     this.#place = place
   }
@@ -22,7 +22,7 @@ export class RelayCore {
     return this.#keepAuthorities()
   }
 
-  readonly members = (): HomeNodes['nodes'] => this.#place.relay.nodes
+  readonly members = (): CoreNodes['nodes'] => this.#place.relay.nodes
 
   readonly authorities = (): string => this.#place.relay.authorities
 
@@ -34,11 +34,11 @@ export class RelayCore {
     return [...new Set([...told, ...this.#place.urls])]
   }
 
-  heard(relay: HomeNodes): void {
+  heard(relay: CoreNodes): void {
     const hasNewAuthority = relay.authorities !== this.authorities()
     this.#place = { ...this.#place, relay }
     if (hasNewAuthority) void this.#keepAuthorities()
-    keepHomePlace(this.#host.values, this.#place)
+    keepCoreAddress(this.#host.values, this.#place)
   }
 
   /** Writes the core's CAs to a file, with which local programs verify the certificate presented on the relay's port. */

@@ -29,9 +29,9 @@ test.each(['appliance/image/overlay/etc/nftables.conf', 'appliance/compose/membe
 )
 
 test('a single node needs no rule, and an edge node one', () => {
-  const home = member('home', '10.0.0.1')
-  expect(nftablesOf(passagesOf([home]))).toEqual([])
-  expect(nftablesOf(passagesOf([home, edge('pier', '10.2.0.5')]))).toEqual([
+  const core = member('home', '10.0.0.1')
+  expect(nftablesOf(passagesOf([core]))).toEqual([])
+  expect(nftablesOf(passagesOf([core, edge('pier', '10.2.0.5')]))).toEqual([
     'ct state established,related accept',
     'ip saddr 10.2.0.5 ip daddr 10.0.0.1 tcp dport 7443 accept comment "pier to home"',
   ])
@@ -56,15 +56,15 @@ test('nodes with other ports or addresses of IPv6 have rules of their own, and w
 
 test('each way has a rule of the family by which it is taken, also where nodes are known by addresses of different ones', () => {
   const rules = (...nodes: Reached[]) => nftablesOf(passagesOf(nodes)).slice(1)
-  const home = member('home', '10.0.0.1', '10.0.0.1', 'fd00::1')
+  const core = member('home', '10.0.0.1', '10.0.0.1', 'fd00::1')
   const [four, six] = ['10.2.0.5', 'fd00:2::5']
   // It was seen by IPv6, and has told where it found home.
   const pier = { ...edge('pier', six, four, six), hosts: new Map([['home', 'fd00::1']]) }
   const bySix = 'ip6 saddr fd00:2::5 ip6 daddr fd00::1 tcp dport 7443 accept comment "pier to home"'
-  expect(rules(home, pier)).toEqual([bySix])
+  expect(rules(core, pier)).toEqual([bySix])
   // By a name, or by nothing that is known.
-  expect(rules(home, { ...pier, hosts: new Map([['home', 'home.internal']]) })).toEqual([bySix])
-  expect(rules(home, edge('pier', six))).toEqual([bySix])
+  expect(rules(core, { ...pier, hosts: new Map([['home', 'home.internal']]) })).toEqual([bySix])
+  expect(rules(core, edge('pier', six))).toEqual([bySix])
   expect(rules(member('n1', '10.0.0.1', 'fd00::1'), member('n2', 'fd00::2', '10.0.0.2'))).toEqual([
     'ip saddr { 10.0.0.1, 10.0.0.2 } ip daddr 10.0.0.1 tcp dport { 7443, 7444, 7446 } accept comment "n1, n2 to n1"',
     'ip6 saddr { fd00::1, fd00::2 } ip6 daddr fd00::2 tcp dport { 7443, 7444, 7446 } accept comment "n1, n2 to n2"',

@@ -52,7 +52,7 @@ import {
 export interface NodeConfigOptions {
   config: Config
   /** Set on an edge node or gateway, which only answers the core's calls. */
-  home: object | null
+  remoteCore: object | null
   settingsFile: SettingsFile
   platform: Platform
   folder: Pick<DataFolder, 'identity' | 'membership'>
@@ -92,7 +92,7 @@ export function nodeConfigPart(options: NodeConfigOptions, intake: Inputs | null
   return {
     name: 'node-config',
     effective: operations.effective,
-    api: options.home !== null ? {} : { nodeConfig: nodeConfigApi(options, operations) },
+    api: options.remoteCore !== null ? {} : { nodeConfig: nodeConfigApi(options, operations) },
   }
 }
 
@@ -108,8 +108,8 @@ function defineOperations(options: NodeConfigOptions, intake: Inputs | null) {
       platform,
       isMember: folder.membership.read() !== null,
       hasInputs: intake !== null,
-      hasFileCache: options.home !== null && intake !== null,
-      hasEdges: options.home === null && directory.edges.size > 0,
+      hasFileCache: options.remoteCore !== null && intake !== null,
+      hasEdges: options.remoteCore === null && directory.edges.size > 0,
     }),
   })
   const get = async (): Promise<NodeConfigView> => ({

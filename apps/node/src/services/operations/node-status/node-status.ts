@@ -94,7 +94,7 @@ export class NodeStatus implements Part {
 
   #role(): NodeStatusView['role'] {
     const { standing } = this.#o
-    if (standing.home !== null) return standing.isGateway ? 'gateway' : 'edge'
+    if (standing.remoteCore !== null) return standing.isGateway ? 'gateway' : 'edge'
     if (standing.mode === 'single') return 'single'
     return standing.leads() ? 'leader' : 'follower'
   }

@@ -9,7 +9,7 @@ import type { Authority } from '../../../data/authority.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
 import { ownUrls } from '../../../data/own-names.ts'
 import type { Part, Parts } from '../../../data/part.ts'
-import { homeLine, type Standing } from '../../../data/standing.ts'
+import { coreLinkState, type Standing } from '../../../data/standing.ts'
 import type { Log } from '../../../log/log.ts'
 import { httpsUrl } from '../../../platform/addresses.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
@@ -39,7 +39,7 @@ export interface OverviewOptions {
   config: Pick<Config, 'publicNames' | 'publicPort'>
   httpsPort: () => number
   parts: Pick<Parts, 'status'>
-  standing: Pick<Standing, 'mode' | 'home' | 'confirmations'>
+  standing: Pick<Standing, 'mode' | 'remoteCore' | 'confirmations'>
   log: Log
   directory: Directory
   db: Authority['db']
@@ -111,7 +111,7 @@ export class Overview {
 
   async status(): Promise<StatusView> {
     const { folder, directory, searcher, log, clock, alerts, standing } = this.o
-    const { mode, home } = standing
+    const { mode, remoteCore } = standing
     const stats = await searcher.ask('stats', null)
     const { disk, audit } = this.o.parts.status()
     const wal = await stat(join(folder.path, 'cluster.db-wal')).catch(() => null)
@@ -144,7 +144,7 @@ export class Overview {
       certificateExpiresAt: validity(folder.trust.node.certificate).until,
       alerts: alerts.list(),
       pace: this.pace.latest,
-      ...(home !== null && { home: homeLine(home.state) }),
+      ...(remoteCore !== null && { home: coreLinkState(remoteCore.state) }),
       sample: this.latest,
       history: [...this.history],
     }

@@ -30,7 +30,7 @@ export interface NodeNetworkOptions {
   folder: Pick<DataFolder, 'identity' | 'trust'>
   config: Pick<Config, 'peerPort' | 'raftPort' | 'beaconPort'>
   directory: Pick<Directory, 'nodes'>
-  standing: Pick<Standing, 'mode' | 'home'>
+  standing: Pick<Standing, 'mode' | 'remoteCore'>
   parts: Pick<Parts, 'status'>
   nodeSettings: { read(): { discovery: DiscoverySettings } }
   siteCertificate: Served
@@ -59,7 +59,7 @@ export function nodeNetwork(options: NodeNetworkOptions, coreUrls: readonly stri
   const { inputPorts, managedPort } = options.parts.status()
   const { discovery } = options.nodeSettings.read()
   const hasBeacon = discovery.enabled && discovery.beacon
-  const isMember = standing.mode === 'cluster' && standing.home === null
+  const isMember = standing.mode === 'cluster' && standing.remoteCore === null
   const members = [...directory.nodes.values()].flatMap(({ id, address }) =>
     isMember && id !== folder.identity.nodeId && address !== null ? [address] : [],
   )

@@ -39,8 +39,8 @@ function facility() {
     settled(null)
   }
   const options = {
-    ...{ directory, db, clock, home: null, conversations: { send } },
-    roster: new Roster({ directory, db, clock, home: null }),
+    ...{ directory, db, clock, remoteCore: null, conversations: { send } },
+    roster: new Roster({ directory, db, clock, remoteCore: null }),
     standing: { leads: () => true, readOnly: () => null, unfit: () => null },
     proposer: { propose: async (name, actor, payload) => control(name, payload, actor) },
   }

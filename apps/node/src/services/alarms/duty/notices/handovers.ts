@@ -83,7 +83,7 @@ export class Handovers implements Part {
     this.#siteActsFrom = options.clock.monotonic() + handoverLimits.siteStartMs
     this.#o = options
     this.#sender = new NoticeSender(options)
-    this.jobs = options.home === null ? [this.#job, historyRetentionJob(options)] : [this.#job]
+    this.jobs = options.remoteCore === null ? [this.#job, historyRetentionJob(options)] : [this.#job]
   }
 
   get #hasRoles(): boolean {
@@ -95,17 +95,19 @@ export class Handovers implements Part {
   }
 
   async #check(): Promise<void> {
-    const { directory, roster, clock, standing, home, values } = this.#o
-    if (home?.state.isLive) this.#siteActsFrom = -Infinity
+    const { directory, roster, clock, standing, remoteCore, values } = this.#o
+    if (remoteCore?.state.isLive) this.#siteActsFrom = -Infinity
     const isResponsible =
-      home === null ? standing.leads() : !home.state.isLive && clock.monotonic() >= this.#siteActsFrom
+      remoteCore === null
+        ? standing.leads()
+        : !remoteCore.state.isLive && clock.monotonic() >= this.#siteActsFrom
     if (!isResponsible) {
       this.#told.clear()
       this.#planned.clear()
-      if (home === null)
+      if (remoteCore === null)
         for (const role of roster.roles())
           this.#planned.set(role.id, { at: clock.now(), periods: roster.upcoming(role) })
-      else if (home.state.isLive && values.read(siteRecordKey) !== null) values.forget(siteRecordKey)
+      else if (remoteCore.state.isLive && values.read(siteRecordKey) !== null) values.forget(siteRecordKey)
       return
     }
     if ((standing.readOnly() ?? standing.unfit()) !== null) return
@@ -113,7 +115,9 @@ export class Handovers implements Part {
       ...directory.settings.get('duty.roles'),
       ...recordedRoleIds(directory.settings.keys()),
     ])
-    await settleAll([...ids].map((id) => (home === null ? this.#checkAtCore(id) : this.#checkAtSite(id))))
+    await settleAll(
+      [...ids].map((id) => (remoteCore === null ? this.#checkAtCore(id) : this.#checkAtSite(id))),
+    )
     const next = Math.min(...roster.roles().map((role) => roster.upcoming(role)[0].until))
     this.#job.wake(Math.max(0, next - clock.now()))
   }
@@ -210,8 +214,8 @@ export class Handovers implements Part {
 
   /** A site tells only its own users. The others would get its notices after the outage, when they are outdated. */
   #serves({ id }: PersonRecord): boolean {
-    const { home, directory, presence } = this.#o
-    return home === null || directory.sessionsOf(id).length > 0 || presence.reachOf(id) !== null
+    const { remoteCore, directory, presence } = this.#o
+    return remoteCore === null || directory.sessionsOf(id).length > 0 || presence.reachOf(id) !== null
   }
 
   async #tellReplanned(role: DutyRole, periods: Period[], now: number): Promise<void> {

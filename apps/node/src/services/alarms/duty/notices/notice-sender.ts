@@ -3,7 +3,7 @@ import { bodyFields, type NodeText } from '@holdfast/api/contract/node-text'
 import { allowed } from '@holdfast/api/contract/policy'
 import { prepared } from '@holdfast/db'
 import type Database from 'better-sqlite3'
-import type { Home } from '../../../../data/standing.ts'
+import type { RemoteCore } from '../../../../data/standing.ts'
 import type { Proposer } from '../../../../log/proposer.ts'
 import { findDirect } from '../../../../state/direct-pairs.ts'
 import type { Directory, PersonRecord } from '../../../../state/directory.ts'
@@ -16,7 +16,7 @@ export interface NoticeSenderOptions {
   db: Database.Database
   proposer: Pick<Proposer, 'propose'>
   conversations: Pick<Conversations, 'send'>
-  home: Pick<Home, 'pending' | 'state'> | null
+  remoteCore: Pick<RemoteCore, 'pending' | 'state'> | null
 }
 
 export interface HandoverNotice {
@@ -47,7 +47,7 @@ export class NoticeSender {
 
   /** The last stored or queued handover notice of a role, by person number. */
   async lastNotices(roleId: string): Promise<Map<number, HandoverNotice>> {
-    const { db, home } = this.#o
+    const { db, remoteCore } = this.#o
     const [prefix, senderNo] = [`handover-${roleId}-`, this.program?.no ?? 0]
     const last = new Map<number, HandoverNotice>()
     const add = (clientId: string): number => {
@@ -56,7 +56,7 @@ export class NoticeSender {
         last.set(Number(person), { number: Number(number), isOnDuty: kind === 'on' })
       return Number(person)
     }
-    for (const { personNo, clientId } of home?.state.waiting ? await home.pending() : [])
+    for (const { personNo, clientId } of remoteCore?.state.waiting ? await remoteCore.pending() : [])
       if (personNo === senderNo && clientId.startsWith(prefix)) add(clientId)
     // 1 index lookup per person, however many notices they have.
     for (let before = `${prefix}~`; ; ) {

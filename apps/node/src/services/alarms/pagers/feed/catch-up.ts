@@ -1,6 +1,6 @@
 /** Finds the pages that a pager has missed. Nothing is stored per pager: they are read from the channels. */
 import type { Entry } from '@holdfast/api/contract/frames'
-import type { Home } from '../../../../data/standing.ts'
+import type { RemoteCore } from '../../../../data/standing.ts'
 import type { Reader } from '../../../../reader/reader.ts'
 import { firstReadable } from '../../../../state/conversation.ts'
 import type { Directory } from '../../../../state/directory.ts'
@@ -20,7 +20,7 @@ export interface CatchUpOptions {
   directory: Directory
   reader: Pick<Reader, 'askFor'>
   rules: PageRules
-  home: Pick<Home, 'pending' | 'state'> | null
+  remoteCore: Pick<RemoteCore, 'pending' | 'state'> | null
   /** Null on a core node, where the times of entries never decrease. */
   late: LatePages | null
   /** Limits the search to some of the user's channels. */
@@ -55,7 +55,7 @@ export async function missedPages(
 /** The last pages up to a time, whose notifications may still be on the phone. Their texts are omitted. */
 export async function earlierPages(options: CatchUpOptions, pager: Pager, until: number): Promise<Page[]> {
   const stored = await readPages(options, pager, { from: pager.createdAt, until, limit: recentPages })
-  const queue = options.home?.state.waiting ? await options.home.pending() : []
+  const queue = options.remoteCore?.state.waiting ? await options.remoteCore.pending() : []
   const rings = (page: Page) => page.entry.at <= until && options.rules.rings(page, pager)
   return [
     ...stored.filter(rings),
@@ -64,10 +64,10 @@ export async function earlierPages(options: CatchUpOptions, pager: Pager, until:
 }
 
 async function pagesFrom(options: CatchUpOptions, pager: Pager, time: number): Promise<Page[]> {
-  const { directory, rules, home } = options
+  const { directory, rules, remoteCore } = options
   const forwarded = (await options.readForwarded?.(time)) ?? []
   // The queue is read first, so that a message that is stored meanwhile appears twice rather than never.
-  const queue = home?.state.waiting ? await home.pending() : []
+  const queue = remoteCore?.state.waiting ? await remoteCore.pending() : []
   const stored = await readPages(options, pager, { from: Math.max(time, pager.createdAt), limit: maxPages })
   const ids = new Set(stored.map(({ id }) => id))
   const queued = queuedPages(queue, directory, options.rules).filter(
@@ -82,12 +82,12 @@ async function pagesFrom(options: CatchUpOptions, pager: Pager, time: number): P
 }
 
 async function readPages(
-  { directory, reader, home, includes }: CatchUpOptions,
+  { directory, reader, remoteCore, includes }: CatchUpOptions,
   { personId, personNo }: Pager,
   range: { from: number; until?: number; limit: number },
 ): Promise<Page[]> {
   const channels = [...directory.channelsOf(personNo)]
-    .filter((channel) => channel.head > 0 && (home !== null || channel.lastAt >= range.from))
+    .filter((channel) => channel.head > 0 && (remoteCore !== null || channel.lastAt >= range.from))
     .filter(({ id }) => includes?.(id) ?? true)
     .map((channel) => ({
       id: channel.id,

@@ -5,7 +5,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Entry } from '@holdfast/api/contract/frames'
 import type { Listeners } from '../../../../data/changes.ts'
 import type { Part } from '../../../../data/part.ts'
-import type { Home, Standing } from '../../../../data/standing.ts'
+import type { RemoteCore, Standing } from '../../../../data/standing.ts'
 import type { StateView } from '../../../../data/state-view.ts'
 import { Job } from '../../../../platform/jobs/job.ts'
 import type { TimeSlices } from '../../../../platform/time-slices.ts'
@@ -46,7 +46,7 @@ export interface PagerFeedOptions
   extends Omit<PagerAlarmsOptions, 'clock'>,
     PagerLanguagesOptions,
     Pick<StateView, 'reader' | 'clock' | 'values'> {
-  home: Pick<Home, 'pending' | 'state'> | null
+  remoteCore: Pick<RemoteCore, 'pending' | 'state'> | null
   standing: Pick<Standing, 'mode' | 'isGateway' | 'readOnly' | 'voters'>
   presence: Pick<Presence, 'setIsolated'>
   unstored: UnstoredAlarms
@@ -105,10 +105,10 @@ export class PagerFeed implements Part {
 
   /** @param core only at an edge node */
   constructor(options: PagerFeedOptions, core?: CoreAccess) {
-    const { directory, reader, home, clock, values, views } = options
+    const { directory, reader, remoteCore, clock, values, views } = options
     this.#o = options
     this.registry = options.pagers
-    this.outage = new OutageNotice(clock, home && !options.standing.isGateway ? 'link' : 'quorum')
+    this.outage = new OutageNotice(clock, remoteCore && !options.standing.isGateway ? 'link' : 'quorum')
     this.#languages = new PagerLanguages(options)
     const items = new Items(
       directory,
@@ -128,8 +128,8 @@ export class PagerFeed implements Part {
     const alarms = new PagerAlarms({ ...options, forwardedTo }, items)
     const isRead = (entry: Entry, personNo: number) => views.hasRead(entry, personNo)
     this.#context = { clock, items, alarms, isRead }
-    const late = home && new LatePages(values, clock.now())
-    this.#sources = { directory, reader, home, late, rules: new PageRules(options) }
+    const late = remoteCore && new LatePages(values, clock.now())
+    this.#sources = { directory, reader, remoteCore, late, rules: new PageRules(options) }
     this.#subscriptions = new Subscriptions(options.slices)
     this.#forwarded =
       core && new ForwardedPages({ ...options, ...core, late, subscriptions: this.#subscriptions })
@@ -151,19 +151,19 @@ export class PagerFeed implements Part {
 
   /** Whether a DNS name of this node may also lead to an equivalent one. */
   get hasOtherNodes(): boolean {
-    const { standing, home } = this.#o
-    return standing.isGateway || (home === null && standing.mode === 'cluster')
+    const { standing, remoteCore } = this.#o
+    return standing.isGateway || (remoteCore === null && standing.mode === 'cluster')
   }
 
   async start(): Promise<void> {
-    const { home, directory, alarmFeed, liveAlarms } = this.#o
+    const { remoteCore, directory, alarmFeed, liveAlarms } = this.#o
     const stopTests = this.registry.onTest((deviceId) => {
       const pager = this.registry.find(deviceId)
       if (pager !== null) this.#subscriptions.each(this.#streamsOf(pager), ({ alarms }) => alarms.test())
     })
     this.#stopListening = [alarmFeed.listen(this.#dispatch), stopTests]
     for (const id of liveAlarms.open.keys()) this.#context.alarms.updateHelp(id)
-    for (const { entry } of queuedPages((await home?.pending()) ?? [], directory, this.#sources.rules))
+    for (const { entry } of queuedPages((await remoteCore?.pending()) ?? [], directory, this.#sources.rules))
       this.#rung.set(alarmId(entry), entry)
   }
 
@@ -391,8 +391,8 @@ export class PagerFeed implements Part {
   #sendHeld(): void {
     this.#dispatch.dispatch()
     this.#subscriptions.flushPending()
-    const { home, standing, presence } = this.#o
-    const isUp = home?.state.isLive !== false && standing.readOnly() === null
+    const { remoteCore, standing, presence } = this.#o
+    const isUp = remoteCore?.state.isLive !== false && standing.readOnly() === null
     this.outage.update(isUp, () => this.#subscriptions.of().map(({ writer }) => writer))
     presence.setIsolated(this.outage.isIsolated)
     this.#clearUnstored()

@@ -25,7 +25,7 @@ export interface ReopenerOptions extends ReopenOptions {
   db: Database.Database
   clock: Clock
   conversations: Pick<Conversations, 'perform'>
-  standing: Pick<Standing, 'home' | 'leads' | 'readOnly'>
+  standing: Pick<Standing, 'remoteCore' | 'leads' | 'readOnly'>
 }
 
 /** Reopens the alarms that were taken but not cleared in time: on the leader, and at a site during an outage. */
@@ -45,7 +45,7 @@ export class Reopener {
   async run(): Promise<void> {
     const { directory, standing, clock, board } = this.#o
     const sender = directory.people.get(directory.settings.get('alarms.sender') ?? '')
-    const isResponsible = standing.home === null ? standing.leads() : !standing.home.state.isLive
+    const isResponsible = standing.remoteCore === null ? standing.leads() : !standing.remoteCore.state.isLive
     if (sender === undefined || !isResponsible || standing.readOnly() !== null) return
     const now = clock.now()
     const queued = Map.groupBy(board.overlay.alarms.values(), ({ channelNo }) => channelNo)

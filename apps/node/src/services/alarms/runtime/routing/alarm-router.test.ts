@@ -9,7 +9,7 @@ test('an alarm that was queued on a silent link rings the site as soon as the li
   const clock = new TestClock()
   const state = { isLive: true, since: 0 }
   const router = new AlarmRouter({
-    ...{ clock, directory: core.machine.directory, home: { state } },
+    ...{ clock, directory: core.machine.directory, remoteCore: { state } },
     // The holder is connected to the core.
     presence: { reachOf: () => (state.isLive ? 'pager' : null), unreachableForMs: () => 0, lagMs: 0 },
     roster: {

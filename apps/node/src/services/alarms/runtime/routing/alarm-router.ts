@@ -1,7 +1,7 @@
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import { type FallbackReason, fallbackReasons } from '@holdfast/api/contract/alarm-timeline'
 import type { MessageData } from '@holdfast/api/contract/message-data'
-import type { Home } from '../../../../data/standing.ts'
+import type { RemoteCore } from '../../../../data/standing.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import { type Alarm, revisionId } from '../../../../state/alarms/alarm.ts'
 import { isWaiting, ringsOnce } from '../../../../state/alarms/alarm-states.ts'
@@ -66,7 +66,7 @@ export interface AlarmRouterOptions {
   clock: Clock
   roster: Roster
   ages: AlarmAges
-  home: Pick<Home, 'state'> | null
+  remoteCore: Pick<RemoteCore, 'state'> | null
 }
 
 interface Routed {
@@ -179,7 +179,7 @@ export class AlarmRouter {
   }
 
   #byDuty(current: Routed, { previous, original, isOverdue }: Circumstances): Routing {
-    const { directory, clock, home, presence } = this.#o
+    const { directory, clock, remoteCore, presence } = this.#o
     const { alarm, recipients } = current
     if (!isWaiting(alarm)) return everyone
     if (alarm.help.length > 0) return previous?.fallback ? previous : fallback.help
@@ -209,7 +209,7 @@ export class AlarmRouter {
     if (holderIds.some((id) => presence.reachOf(id, served) !== null))
       return same !== undefined && same.unreachableSince === undefined ? same : routing
     // The holder may be on the other side of the outage, which an earlier alarm has met before the site noticed it.
-    const { isLive = true, since = null } = home?.state ?? {}
+    const { isLive = true, since = null } = remoteCore?.state ?? {}
     if (alarm.seq === 0 && !isLive && (previous === undefined || alarm.at < (since ?? 0)))
       return fallback.outage
     // The holder may just have connected to another node, so a new alarm always waits for that report.

@@ -26,7 +26,7 @@ import {
 import { StoredCopies, type StoredCopiesOptions } from './stored-copies.ts'
 
 export interface UnstoredAlarmsOptions extends StoredCopiesOptions {
-  standing: Pick<Standing, 'mode' | 'peers' | 'home'>
+  standing: Pick<Standing, 'mode' | 'peers' | 'remoteCore'>
   liveAlarms: Pick<AlarmBoard, 'get' | 'setSpooled'>
 }
 
@@ -52,8 +52,8 @@ export class UnstoredAlarms implements Part {
   constructor(options: UnstoredAlarmsOptions) {
     this.#o = options
     this.copies = new StoredCopies(options)
-    const { mode, home, peers } = options.standing
-    this.#members = mode === 'cluster' && home === null ? peers : null
+    const { mode, remoteCore, peers } = options.standing
+    this.#members = mode === 'cluster' && remoteCore === null ? peers : null
     this.#members?.onStale((nodeId) => this.#members?.sendTo(nodeId, unstoredKind, this.#sent))
     peers?.on(unstoredKind, (payload, nodeId) => {
       const list = spoolListSchema.safeParse(payload).data

@@ -27,7 +27,7 @@ const mostFrames = 2000
 
 /** Home, an edge node and their line. The follower hears of commits as it does in a node. */
 class Site implements Disposable {
-  readonly home = populated()
+  readonly core = populated()
   readonly edge = empty()
   readonly state = new Replica(this.edge.db)
   isTextUsedUp = false
@@ -51,7 +51,7 @@ class Site implements Disposable {
       this.control('channel.create', { ...usual, id: idOf('c', no), name: `c${no}`, members })
     const groups = [idOf('g', 9)]
     this.control('group.create', { id: groups[0], name: 'crew', description: '', members: [idOf('p', anna)] })
-    beginRun(this.home.db, { random: 'aaaaaaaa', at: 1 })
+    beginRun(this.core.db, { random: 'aaaaaaaa', at: 1 })
     const invited = { id: edgeId, name: 'far', hash: 'far', lifeMs: 9e9, channels: null, groups, days: null }
     this.control('edge.invite', invited)
     this.follow()
@@ -59,7 +59,7 @@ class Site implements Disposable {
 
   /** One commit. @returns the sequence of the last entry that it has made */
   apply(...commands: unknown[][]): number | null {
-    const { effects } = this.home.apply(commands, ++this.#now)
+    const { effects } = this.core.apply(commands, ++this.#now)
     const entries = effects.filter((effect) => effect.e === 'entries')
     for (const { channelNo, text } of entries)
       this.#follower?.written(channelNo, text.includes('"priority":"urgent"'))
@@ -111,13 +111,13 @@ class Site implements Disposable {
 
   /** @returns what sets home back to now */
   backUp(): () => void {
-    const copy = this.home.db.serialize()
+    const copy = this.core.db.serialize()
     return () => {
       this.cut()
-      this.home.db.close()
-      writeFileSync(this.home.file, copy)
-      this.home.restart()
-      beginRun(this.home.db, { random: 'bbbbbbbb', at: ++this.#now })
+      this.core.db.close()
+      writeFileSync(this.core.file, copy)
+      this.core.restart()
+      beginRun(this.core.db, { random: 'bbbbbbbb', at: ++this.#now })
     }
   }
 
@@ -126,7 +126,7 @@ class Site implements Disposable {
   }
 
   #connect(): Replicator {
-    const { machine, db } = this.home
+    const { machine, db } = this.core
     this.#follower = new Replicator({
       ...{ edgeId, feed: new Feed(db, machine.directory), log: machine, directory: machine.directory },
       ...{ clock: { now: () => ++this.#now + this.aheadMs }, version: '1' },
@@ -138,7 +138,7 @@ class Site implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.home[Symbol.dispose]()
+    this.core[Symbol.dispose]()
     this.edge[Symbol.dispose]()
   }
 }
@@ -177,7 +177,7 @@ test('without a new line, a site gets all that has waited; and what is urgent at
   fc.assert(
     fc.property(fc.array(step, { minLength: 10, maxLength: 50, size: 'max' }), (steps) => {
       using site = new Site()
-      const isThere = (no: number) => site.home.machine.directory.channelsByNo.get(no)?.members.has(anna)
+      const isThere = (no: number) => site.core.machine.directory.channelsByNo.get(no)?.members.has(anna)
       for (const no of channels) for (let i = 0; i < 3; i++) site.say(no, ben, long)
       site.isTextUsedUp = true
       /** The last urgent entry from home in each channel since it came to the site. */
@@ -205,7 +205,7 @@ test('without a new line, a site gets all that has waited; and what is urgent at
       site.isTextUsedUp = false
       expect([site.follow(), site.isLive, site.asked.size]).toEqual([true, true, 0])
       for (const no of channels.filter(isThere))
-        expect(entriesOf(site.edge, no)).toEqual(entriesOf(site.home, no))
+        expect(entriesOf(site.edge, no)).toEqual(entriesOf(site.core, no))
     }),
     { numRuns: cases(60) },
   )
@@ -258,7 +258,7 @@ test('regression: an edit that came without text gets it when home has lost the 
   restore()
   site.isTextUsedUp = false
   site.follow()
-  expect(entriesOf(site.edge, 4)).toEqual(entriesOf(site.home, 4))
+  expect(entriesOf(site.edge, 4)).toEqual(entriesOf(site.core, 4))
   expect(site.state.place().stale).toBeUndefined()
 })
 
@@ -274,7 +274,7 @@ test('regression: a message does not keep the revision of an edit that home has 
   site.follow()
   site.cut()
   site.follow()
-  expect(entriesOf(site.edge, 4)).toEqual(entriesOf(site.home, 4))
+  expect(entriesOf(site.edge, 4)).toEqual(entriesOf(site.core, 4))
 })
 
 test('regression: a site does not ask for a message that has expired', () => {
@@ -300,7 +300,7 @@ test.each([true, false])(
     if (hasOutage) site.cut()
     site.move(4, true)
     site.follow()
-    expect(entriesOf(site.edge, 4)).toEqual(entriesOf(site.home, 4))
+    expect(entriesOf(site.edge, 4)).toEqual(entriesOf(site.core, 4))
   },
 )
 

@@ -24,7 +24,7 @@ export function inviteEdge(core: TestMachine): void {
 export class TestEdge implements Disposable {
   readonly machine: TestMachine
   readonly state: Replica
-  home: TestMachine
+  core: TestMachine
   /** Bytes that a frame may take on the line. */
   room = 100_000
   /** Commits that the core's database has and its main thread has not heard of yet. */
@@ -35,15 +35,15 @@ export class TestEdge implements Disposable {
   #parts: StateFrame[] = []
 
   /** @param machine an empty one */
-  constructor(home: TestMachine, machine = new TestMachine()) {
+  constructor(coreNode: TestMachine, machine = new TestMachine()) {
     this.machine = machine
     this.state = new Replica(machine.db)
-    this.home = home
+    this.core = coreNode
   }
 
   /** Takes at most so many frames; true: it has everything. */
   follow(most: number, version = '1'): boolean {
-    const { machine, db } = this.home
+    const { machine, db } = this.core
     if (this.#follower === null) {
       const heard = () => machine.index - this.unheard
       this.#follower = new Replicator({

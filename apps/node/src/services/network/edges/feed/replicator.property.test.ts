@@ -49,10 +49,10 @@ function shared(machine: TestMachine): unknown {
 }
 
 /** An outgoing webhook's initial position has no log index, so it is not replicated. Only the core delivers webhooks. */
-const marksOfMembers = (home: TestMachine, machine: TestMachine) =>
-  [...home.machine.directory.channels.values()].flatMap(({ no, members }) =>
+const marksOfMembers = (core: TestMachine, machine: TestMachine) =>
+  [...core.machine.directory.channels.values()].flatMap(({ no, members }) =>
     [...members.keys()]
-      .filter((personNo) => !home.machine.directory.peopleByNo.get(personNo)?.pushTo)
+      .filter((personNo) => !core.machine.directory.peopleByNo.get(personNo)?.pushTo)
       .map((personNo) =>
         machine.db
           .prepare(
@@ -74,8 +74,8 @@ test('after any history, and cuts at any frame, an edge has what home has', () =
   })
   fc.assert(
     fc.property(fc.array(step, { minLength: 3, maxLength: 20 }), (steps) => {
-      using home = populated()
-      home.control('edge.invite', {
+      using core = populated()
+      core.control('edge.invite', {
         id: edgeId,
         name: 'far',
         hash: 'far',
@@ -83,13 +83,13 @@ test('after any history, and cuts at any frame, an edge has what home has', () =
         days: null,
         lifeMs: 9e9,
       })
-      using edge = new TestEdge(home, empty())
+      using edge = new TestEdge(core, empty())
       let [at, version] = [10_000, 1]
       for (const { commands, frames, isCut, isNewVersion, room, passedMs } of steps) {
         edge.room = room
         at += passedMs
-        edge.hear(home.apply(commands, at).effects)
-        if (!home.machine.directory.edges.has(edgeId)) return
+        edge.hear(core.apply(commands, at).effects)
+        if (!core.machine.directory.edges.has(edgeId)) return
         if (isNewVersion) {
           edge.cut()
           version += 1
@@ -99,8 +99,8 @@ test('after any history, and cuts at any frame, an edge has what home has', () =
       }
       edge.cut()
       edge.follow(10_000, String(version))
-      expect(shared(edge.machine)).toEqual(shared(home))
-      expect(marksOfMembers(home, edge.machine)).toEqual(marksOfMembers(home, home))
+      expect(shared(edge.machine)).toEqual(shared(core))
+      expect(marksOfMembers(core, edge.machine)).toEqual(marksOfMembers(core, core))
     }),
     { numRuns: cases(100) },
   )
@@ -117,7 +117,7 @@ test('an edge goes back with a home that was restored from a copy, and on with i
     days: null,
     lifeMs: 9e9,
   })
-  const say = (home: TestMachine, body: string) => home.apply([[0, 1, 1, body, body, 0, null]])
+  const say = (core: TestMachine, body: string) => core.apply([[0, 1, 1, body, body, 0, null]])
   say(before, 'kept')
   const copy = before.db.serialize()
   using edge = new TestEdge(before)
@@ -134,7 +134,7 @@ test('an edge goes back with a home that was restored from a copy, and on with i
   beginRun(after.db, { random: 'bbbbbbbb', at: 2 })
   say(after, 'other')
   edge.cut()
-  edge.home = after
+  edge.core = after
   edge.follow(100)
   // The edited message comes on the next line.
   edge.cut()
@@ -144,23 +144,23 @@ test('an edge goes back with a home that was restored from a copy, and on with i
 })
 
 test('times that were corrected come also to an edge that gets all records again', () => {
-  using home = new TestMachine().setUp().populate()
-  home.control('edge.invite', {
+  using core = new TestMachine().setUp().populate()
+  core.control('edge.invite', {
     ...{ id: edgeId, name: 'far', hash: 'far', lifeMs: 9e9 },
     ...{ channels: null, days: null },
   })
-  using edge = new TestEdge(home)
-  home.apply([[0, 1, 1, 'early', 'early', 0, null]], 90 * 86_400_000)
+  using edge = new TestEdge(core)
+  core.apply([[0, 1, 1, 'early', 'early', 0, null]], 90 * 86_400_000)
   edge.follow(1000)
   edge.cut()
-  home.control('time.confirm', { at: 0 })
+  core.control('time.confirm', { at: 0 })
   edge.follow(1000, '2')
-  expect(shared(edge.machine)).toEqual(shared(home))
+  expect(shared(edge.machine)).toEqual(shared(core))
 })
 
 test('an edge gets the sessions that were shown there, with the devices of their people, and no others', () => {
-  using home = new TestMachine().setUp().populate()
-  home.control('edge.invite', {
+  using core = new TestMachine().setUp().populate()
+  core.control('edge.invite', {
     id: edgeId,
     name: 'far',
     hash: 'far',
@@ -168,55 +168,55 @@ test('an edge gets the sessions that were shown there, with the devices of their
     days: null,
     lifeMs: 9e9,
   })
-  using edge = new TestEdge(home)
+  using edge = new TestEdge(core)
   expect(edge.follow(100)).toBe(true)
   const held = (table: string) => rows(edge.machine, `SELECT id FROM ${table} ORDER BY id`).flat()
   expect([held('session'), held('device')]).toEqual([[], []])
-  home.apply([
+  core.apply([
     [4, 'edge.shown', { id: 'system', name: 'system', remote: '' }, { edge: edgeId, session: idOf('s', 1) }],
   ])
   expect(edge.follow(100)).toBe(true)
   expect([held('session'), held('device')]).toEqual([[idOf('s', 1)], [idOf('d', 1)]])
-  home.control('session.end', { id: idOf('s', 1), reason: 'test' })
+  core.control('session.end', { id: idOf('s', 1), reason: 'test' })
   edge.cut()
   edge.follow(100)
   expect(held('session')).toEqual([])
 })
 
 test('regression: an edge forgets a device that was revoked after its person had signed out', () => {
-  using home = new TestMachine().setUp().populate()
-  beginRun(home.db, { random: 'aaaaaaaa', at: 1 })
-  home.control('edge.invite', {
+  using core = new TestMachine().setUp().populate()
+  beginRun(core.db, { random: 'aaaaaaaa', at: 1 })
+  core.control('edge.invite', {
     ...{ id: edgeId, name: 'far', hash: 'far', lifeMs: 9e9 },
     ...{ channels: null, days: null },
   })
-  using edge = new TestEdge(home)
+  using edge = new TestEdge(core)
   const system = { id: 'system', name: 'system', remote: '' }
-  home.apply([[4, 'edge.shown', system, { edge: edgeId, session: idOf('s', 1) }]])
+  core.apply([[4, 'edge.shown', system, { edge: edgeId, session: idOf('s', 1) }]])
   edge.follow(100)
-  home.control('session.end', { id: idOf('s', 1), reason: 'signed out' })
+  core.control('session.end', { id: idOf('s', 1), reason: 'signed out' })
   edge.follow(100)
   edge.cut()
   edge.follow(100)
   const devices = () => rows(edge.machine, 'SELECT id FROM device').flat()
   // With it they can sign in while the line is cut.
   expect(devices()).toEqual([idOf('d', 1)])
-  home.control('device.revoke', { id: idOf('d', 1), reason: 'lost' })
+  core.control('device.revoke', { id: idOf('d', 1), reason: 'lost' })
   edge.follow(100)
   expect(devices()).toEqual([])
 })
 
 test('an edge gets what is set aside for the people who have signed in there, until they have decided', () => {
-  using home = new TestMachine().setUp().populate()
-  home.control('edge.invite', {
+  using core = new TestMachine().setUp().populate()
+  core.control('edge.invite', {
     ...{ id: edgeId, name: 'far', hash: 'far', lifeMs: 9e9 },
     ...{ channels: null, days: null },
   })
-  using edge = new TestEdge(home)
+  using edge = new TestEdge(core)
   // Person 2 has session 1.
   const setAside = (person: number, id: string) => {
     const message = { from: idOf('p', person), channel: idOf('c', 1), id, body: id, priority: 0, at: 5 }
-    home.control('message.setAside', { node: 'far', messages: [{ ...message, reason: 'gone' }] })
+    core.control('message.setAside', { node: 'far', messages: [{ ...message, reason: 'gone' }] })
   }
   const held = () =>
     rows(edge.machine, 'SELECT clientId FROM set_aside WHERE reason IS NOT NULL ORDER BY clientId').flat()
@@ -224,7 +224,7 @@ test('an edge gets what is set aside for the people who have signed in there, un
   setAside(3, 'of somebody else')
   edge.follow(100)
   expect(held()).toEqual([])
-  home.apply([
+  core.apply([
     [4, 'edge.shown', { id: 'system', name: 'system', remote: '' }, { edge: edgeId, session: idOf('s', 1) }],
   ])
   edge.follow(100)
@@ -233,7 +233,7 @@ test('an edge gets what is set aside for the people who have signed in there, un
   expect(held()).toEqual(['before', 'later'])
   edge.cut()
   const by = { id: idOf('p', 2), name: 'p2', remote: '' }
-  expect(home.control('message.settle', { ids: ['before'] }, by)).toEqual({ value: 1 })
+  expect(core.control('message.settle', { ids: ['before'] }, by)).toEqual({ value: 1 })
   edge.follow(100)
   expect(held()).toEqual(['later'])
   edge.cut()
@@ -242,16 +242,16 @@ test('an edge gets what is set aside for the people who have signed in there, un
 })
 
 test('an edge of a group has the channels of its people, and nobody in one that they have left', () => {
-  using home = new TestMachine().setUp().populate()
-  home.control('channel.removeMembers', { id: idOf('c', 1), members: [idOf('p', 3)], groups: [] })
+  using core = new TestMachine().setUp().populate()
+  core.control('channel.removeMembers', { id: idOf('c', 1), members: [idOf('p', 3)], groups: [] })
   const group = { id: idOf('g', 9), name: 'crew', description: '' }
-  home.control('group.create', { ...group, members: [idOf('p', 3)] })
-  home.control('edge.invite', {
+  core.control('group.create', { ...group, members: [idOf('p', 3)] })
+  core.control('edge.invite', {
     ...{ id: edgeId, name: 'far', hash: 'far', lifeMs: 9e9 },
     ...{ channels: null, groups: [group.id], days: null },
   })
-  using edge = new TestEdge(home)
-  const { directory } = home.machine
+  using edge = new TestEdge(core)
+  const { directory } = core.machine
   const peopled = () =>
     [...storedDirectory(edge.machine.db).channels.values()]
       .filter(({ members }) => members.size > 0)
@@ -262,54 +262,54 @@ test('an edge of a group has the channels of its people, and nobody in one that 
   edge.follow(1000)
   expect(peopled()).toEqual(channelsOf(3))
   expect(channelsOf(3)).not.toEqual(channelsOf(2))
-  home.control('group.addMembers', { id: group.id, members: [idOf('p', 2)] })
-  home.control('group.removeMembers', { id: group.id, members: [idOf('p', 3)] })
+  core.control('group.addMembers', { id: group.id, members: [idOf('p', 2)] })
+  core.control('group.removeMembers', { id: group.id, members: [idOf('p', 3)] })
   edge.rescope()
   edge.follow(1000)
   expect(peopled()).toEqual(channelsOf(2))
   // While it was away, too.
   edge.cut()
-  home.control('group.addMembers', { id: group.id, members: [idOf('p', 3)] })
-  home.control('group.removeMembers', { id: group.id, members: [idOf('p', 2)] })
+  core.control('group.addMembers', { id: group.id, members: [idOf('p', 3)] })
+  core.control('group.removeMembers', { id: group.id, members: [idOf('p', 2)] })
   edge.follow(1000)
   expect(peopled()).toEqual(channelsOf(3))
 })
 
 test('regression: a channel that comes back to a site during a cut has its members there again', () => {
-  using home = new TestMachine().setUp().populate()
+  using core = new TestMachine().setUp().populate()
   const [id, members] = [idOf('c', 9), [idOf('p', 1)]]
   const usual = { kind: 'group', topic: '', directKey: null, retentionDays: null, groups: [] }
-  home.control('channel.create', { ...usual, id, name: 'back', members })
-  home.apply([[0, home.machine.directory.channels.get(id)?.no ?? 0, 1, 'one', 'one', 0, null]])
+  core.control('channel.create', { ...usual, id, name: 'back', members })
+  core.apply([[0, core.machine.directory.channels.get(id)?.no ?? 0, 1, 'one', 'one', 0, null]])
   const group = { id: idOf('g', 9), members }
-  home.control('group.create', { ...group, name: 'crew', description: '' })
-  beginRun(home.db, { random: 'aaaaaaaa', at: 1 })
-  home.control('edge.invite', {
+  core.control('group.create', { ...group, name: 'crew', description: '' })
+  beginRun(core.db, { random: 'aaaaaaaa', at: 1 })
+  core.control('edge.invite', {
     ...{ id: edgeId, name: 'far', hash: 'far', lifeMs: 9e9 },
     ...{ channels: null, groups: [group.id], days: null },
   })
-  using edge = new TestEdge(home)
+  using edge = new TestEdge(core)
   const membersThere = () => storedDirectory(edge.machine.db).channels.get(id)?.members.size
   edge.follow(1000)
-  home.control('group.removeMembers', group)
+  core.control('group.removeMembers', group)
   edge.rescope()
   edge.follow(1000)
   expect(membersThere()).toBe(0)
   edge.cut()
-  home.control('group.addMembers', group)
+  core.control('group.addMembers', group)
   edge.follow(1000)
   expect(membersThere()).toBe(1)
 })
 
 test('regression: on a narrow line channels take turns, and an urgent entry brings nothing along that is later', () => {
-  using home = new TestMachine().setUp().populate()
-  home.control('edge.invite', {
+  using core = new TestMachine().setUp().populate()
+  core.control('edge.invite', {
     ...{ id: edgeId, name: 'far', hash: 'far', lifeMs: 9e9 },
     ...{ channels: null, days: null },
   })
-  const { machine } = home
+  const { machine } = core
   const follower = new Replicator({
-    ...{ edgeId, feed: new Feed(home.db, machine.directory), log: machine, directory: machine.directory },
+    ...{ edgeId, feed: new Feed(core.db, machine.directory), log: machine, directory: machine.directory },
     ...{ clock: { now: () => machine.at }, version: '1', isTextUsedUp: () => false },
   })
   follower.begin({ index: 0, version: '', branch: '', heads: [] })
@@ -320,7 +320,7 @@ test('regression: on a narrow line channels take turns, and an urgent entry brin
     [1, 'b'],
     [2, 'other'],
   ] as const) {
-    home.apply([[0, channelNo, 1, body, body, body === 'urgent' ? 2 : 0, null]])
+    core.apply([[0, channelNo, 1, body, body, body === 'urgent' ? 2 : 0, null]])
     follower.written(channelNo, body === 'urgent')
   }
   const next = (kind: LineClass) => follower.next(kind, 1)?.entries?.[0]?.[2][0]?.[3]
@@ -329,15 +329,15 @@ test('regression: on a narrow line channels take turns, and an urgent entry brin
 })
 
 test('what is urgent leaves first, and the rest waits when its hour is used up', () => {
-  using home = new TestMachine().setUp().populate()
-  home.control('edge.invite', {
+  using core = new TestMachine().setUp().populate()
+  core.control('edge.invite', {
     ...{ id: edgeId, name: 'far', hash: 'far', lifeMs: 9e9 },
     ...{ channels: null, days: null },
   })
-  const { machine } = home
+  const { machine } = core
   let isTextUsedUp = false
   const follower = new Replicator({
-    ...{ edgeId, feed: new Feed(home.db, machine.directory), log: machine, directory: machine.directory },
+    ...{ edgeId, feed: new Feed(core.db, machine.directory), log: machine, directory: machine.directory },
     ...{ clock: { now: () => machine.at }, version: '1', isTextUsedUp: () => isTextUsedUp },
   })
   follower.begin({ index: 0, version: '', branch: '', heads: [] })
@@ -349,7 +349,7 @@ test('what is urgent leaves first, and the rest waits when its hour is used up',
   }
   bodies('text')
   const say = (channelNo: number, body: string, priority = 0) => {
-    home.apply([[0, channelNo, 1, body, body, priority, null]])
+    core.apply([[0, channelNo, 1, body, body, priority, null]])
     follower.written(channelNo, priority === 2)
   }
   say(1, 'plain')
@@ -366,22 +366,22 @@ test('what is urgent leaves first, and the rest waits when its hour is used up',
 
 test('an edge that gets some channels, and some days of them, gets nothing else', () => {
   const day = 86_400_000
-  using home = new TestMachine().setUp().populate()
-  home.apply([[0, 1, 1, 'old', 'old', 0, null]], 10 * day)
-  home.apply([[0, 1, 1, 'new', 'new', 0, null]], 20 * day)
-  home.control('edge.invite', {
+  using core = new TestMachine().setUp().populate()
+  core.apply([[0, 1, 1, 'old', 'old', 0, null]], 10 * day)
+  core.apply([[0, 1, 1, 'new', 'new', 0, null]], 20 * day)
+  core.control('edge.invite', {
     ...{ id: edgeId, name: 'far', hash: 'far', lifeMs: 9e9 },
     channels: [idOf('c', 1)],
     days: 5,
   })
-  using edge = new TestEdge(home)
+  using edge = new TestEdge(core)
   edge.follow(100)
   const bodies = () =>
     rows(edge.machine, "SELECT body FROM message WHERE body <> 'hello' ORDER BY key").flat()
   expect(bodies()).toEqual(['new'])
   const known = storedDirectory(edge.machine.db)
   expect([...known.channels.keys()]).toEqual([idOf('c', 1)])
-  home.apply([[0, 1, 1, 'next', 'next', 0, null]], 21 * day)
+  core.apply([[0, 1, 1, 'next', 'next', 0, null]], 21 * day)
   edge.cut()
   edge.follow(100)
   expect(bodies()).toEqual(['new', 'next'])
@@ -391,8 +391,8 @@ test('an edge that gets some channels, and some days of them, gets nothing else'
 
 test('regression: an edge that claims to have other channels, or older days, learns nothing of them', () => {
   const day = 86_400_000
-  using home = new TestMachine().setUp().populate()
-  home.control('channel.create', {
+  using core = new TestMachine().setUp().populate()
+  core.control('channel.create', {
     ...{
       id: idOf('c', 9),
       kind: 'group',
@@ -403,14 +403,14 @@ test('regression: an edge that claims to have other channels, or older days, lea
     },
     ...{ members: [idOf('p', 3)], groups: [] },
   })
-  home.apply([[0, 1, 1, 'old', 'secret-past', 0, null]], 10 * day)
-  home.apply([[0, 1, 1, 'new', 'of late', 0, null]], 20 * day)
-  home.control('edge.invite', {
+  core.apply([[0, 1, 1, 'old', 'secret-past', 0, null]], 10 * day)
+  core.apply([[0, 1, 1, 'new', 'of late', 0, null]], 20 * day)
+  core.control('edge.invite', {
     ...{ id: edgeId, name: 'far', hash: 'far', lifeMs: 9e9 },
     ...{ channels: [idOf('c', 1)], days: 5 },
   })
-  using edge = new TestEdge(home)
-  const heads = [...home.machine.directory.channelsByNo.keys()].map((no): [number, number] => [no, 1])
+  using edge = new TestEdge(core)
+  const heads = [...core.machine.directory.channelsByNo.keys()].map((no): [number, number] => [no, 1])
   const place = { ...edge.state.place(), heads }
   edge.state.place = () => place
   edge.follow(100)
@@ -420,8 +420,8 @@ test('regression: an edge that claims to have other channels, or older days, lea
 })
 
 test('regression: a session reaches the edge also when the database is a commit ahead with its first use', () => {
-  using home = new TestMachine().setUp().populate()
-  home.control('edge.invite', {
+  using core = new TestMachine().setUp().populate()
+  core.control('edge.invite', {
     id: edgeId,
     name: 'far',
     hash: 'far',
@@ -431,13 +431,13 @@ test('regression: a session reaches the edge also when the database is a commit 
   })
   const id = idOf('s', 90)
   const origin = { deviceId: null, userAgent: '', remote: '' }
-  home.control('session.create', { id, personId: idOf('p', 1), tokenHash: 'h', expiresAt: 9e9, ...origin })
-  using edge = new TestEdge(home)
+  core.control('session.create', { id, personId: idOf('p', 1), tokenHash: 'h', expiresAt: 9e9, ...origin })
+  using edge = new TestEdge(core)
   const has = () => storedDirectory(edge.machine.db).sessions.has(id)
   edge.follow(100)
   expect(has()).toBe(false)
-  home.apply([[4, 'edge.shown', systemActor, { edge: edgeId, session: id }]], home.machine.at + 1)
-  home.apply([[4, 'session.used', systemActor, { ids: [id] }]], home.machine.at + 1)
+  core.apply([[4, 'edge.shown', systemActor, { edge: edgeId, session: id }]], core.machine.at + 1)
+  core.apply([[4, 'session.used', systemActor, { ids: [id] }]], core.machine.at + 1)
   edge.unheard = 1
   edge.follow(100)
   expect(has()).toBe(true)

@@ -15,13 +15,13 @@ function machine(): TestMachine {
   return made
 }
 
-const say = (home: TestMachine, body: string, at: number) => home.apply([[0, 1, 1, body, body, 0, null]], at)
+const say = (core: TestMachine, body: string, at: number) => core.apply([[0, 1, 1, body, body, 0, null]], at)
 
 /** A home whose channel has two entries, the same one once more, and an edge node. */
 function facility() {
-  const [home, earlier, edge] = [machine().setUp().populate(), machine(), machine()]
-  beginRun(home.db, { random: 'aaaaaaaa', at: 1 })
-  home.control('edge.invite', {
+  const [core, earlier, edge] = [machine().setUp().populate(), machine(), machine()]
+  beginRun(core.db, { random: 'aaaaaaaa', at: 1 })
+  core.control('edge.invite', {
     id: edgeId,
     name: 'far',
     hash: 'far',
@@ -30,7 +30,7 @@ function facility() {
     lifeMs: 9e9,
   })
   earlier.db.close()
-  writeFileSync(earlier.file, home.db.serialize())
+  writeFileSync(earlier.file, core.db.serialize())
   earlier.restart()
   const state = new Replica(edge.db)
   /** @returns what home has learned to be lost */
@@ -53,23 +53,23 @@ function facility() {
       state.store([frame])
     return lost
   }
-  return { home, earlier, edge, follow }
+  return { core, earlier, edge, follow }
 }
 
 test('regression: a home that was set back while it ran learns it from an edge node, also when it has as many entries again', () => {
-  const { home, earlier, follow } = facility()
-  say(home, 'lost', dayMs)
-  expect([follow(home), follow(home)]).toEqual([[], []])
+  const { core, earlier, follow } = facility()
+  say(core, 'lost', dayMs)
+  expect([follow(core), follow(core)]).toEqual([[], []])
   say(earlier, 'other', 2 * dayMs)
   expect(follow(earlier)).toEqual([{ entries: { [channel]: [3, 3] }, isInThisRun: true }])
   expect(follow(earlier)).toEqual([])
 })
 
 test('regression: an edge node shows what a restored home writes where retention had removed the entries', () => {
-  const { home, earlier, edge, follow } = facility()
-  for (const body of ['three', 'four', 'five']) say(home, body, dayMs)
-  home.control('channel.expire', { id: channel, floor: 5 })
-  follow(home)
+  const { core, earlier, edge, follow } = facility()
+  for (const body of ['three', 'four', 'five']) say(core, body, dayMs)
+  core.control('channel.expire', { id: channel, floor: 5 })
+  follow(core)
   beginRun(earlier.db, { random: 'bbbbbbbb', at: 2 })
   say(earlier, 'new', 2 * dayMs)
   expect(follow(earlier)).toEqual([{ entries: { [channel]: [3, 5] }, isInThisRun: false }])

@@ -12,7 +12,7 @@ import type { Budgets } from '../../../messaging/budgets/budgets.ts'
 import { openDirect } from '../../../messaging/channels/direct-channels.ts'
 import { ForwardedWrites, type ForwardedWritesOptions, isForNow } from './forwarded-writes.ts'
 
-interface Home
+interface RemoteCore
   extends Pick<ForwardedWritesOptions, 'directory' | 'log' | 'clock' | 'sessions' | 'conversations'> {
   db: Database.Database
   proposer: Proposer
@@ -21,7 +21,7 @@ interface Home
 
 /** The speakers of one line or courier, with what they read from the state and write into it. */
 export function forwardedWritesFor(
-  { db, directory, log, clock, sessions, conversations, proposer, budgets }: Home,
+  { db, directory, log, clock, sessions, conversations, proposer, budgets }: RemoteCore,
   edge: Pick<EdgeRecord, 'id' | 'no' | 'name'>,
   {
     remote,

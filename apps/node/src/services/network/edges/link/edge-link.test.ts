@@ -34,7 +34,7 @@ const allowed = (id: string, reply: number | null = null) => [0, 1, 2, id, 'text
 const forbidden = (id: string) => [0, 3, 2, id, 'text', 0, null]
 
 /** @param failure with which its log answers */
-function startHome(failure?: HoldfastError, isGateway = false) {
+function startCore(failure?: HoldfastError, isGateway = false) {
   const machine = new TestMachine().setUp().populate()
   onTestFinished(() => machine[Symbol.dispose]())
   machine.control('edge.invite', { ...edge, hash: 'h', channels: null, days: null, lifeMs: 1000 })
@@ -56,7 +56,7 @@ function startHome(failure?: HoldfastError, isGateway = false) {
     find: async () => ({ id: idOf('s', 1), deviceId: null }),
     authenticateAtEdge: async () => ({ personId: anna.id, sessionId: idOf('s', 1) }),
   } as unknown as SessionGuard
-  const home = { db, directory, log, sessions, conversations, budgets, clock, proposer: new Proposer(log) }
+  const core = { db, directory, log, sessions, conversations, budgets, clock, proposer: new Proposer(log) }
 
   /** What home answers to entries that have waited. */
   async function bring(
@@ -73,7 +73,7 @@ function startHome(failure?: HoldfastError, isGateway = false) {
     const line = new EdgeLink({
       ...{ socket, wire: socket, settings, clock, follower, log, logger, certify: () => Promise.reject() },
       ...{ streams: new LinkStreams({ wake: () => {} }), usage: new LinkUsage(clock, settings) },
-      speakers: forwardedWritesFor(home, edge, { remote: '', has: () => true, isGateway }),
+      speakers: forwardedWritesFor(core, edge, { remote: '', has: () => true, isGateway }),
     })
     async function* said(): AsyncGenerator<EdgeFrame> {
       yield { t: 'show', n: 0, tokenHash: '', proof: null, nonce: '' }
@@ -93,7 +93,7 @@ function startHome(failure?: HoldfastError, isGateway = false) {
 }
 
 test('a refusal carries its text as an ID with values', async () => {
-  const { bring } = startHome(new HoldfastError('conflict', msg`Message ${99} was deleted.`))
+  const { bring } = startCore(new HoldfastError('conflict', msg`Message ${99} was deleted.`))
   const refusal = [1, 'conflict', 'Message 99 was deleted.', null]
   expect(await bring([allowed('new')], null)).toEqual([
     [...refusal, { id: 'Message {0} was deleted.', values: [99] }],
@@ -101,7 +101,7 @@ test('a refusal carries its text as an ID with values', async () => {
 })
 
 test('regression: what an edge node has set aside for a person is bounded; the rest stays there, and holds up nothing', async () => {
-  const { machine, budgets, bring, setAside } = startHome()
+  const { machine, budgets, bring, setAside } = startCore()
   const most = shares.setAside.atOnce
   const left = (n: number) => ({ from: anna.id, channel: '', id: `m${n}`, body: 'text', priority: 0, at: 5 })
   for (let n = 0; n < most; n += 100)
@@ -121,7 +121,7 @@ test('regression: what an edge node has set aside for a person is bounded; the r
 })
 
 test('regression: an old file brings back nothing that its sender has discarded, also when it could be stored by now', async () => {
-  const { machine, bring, setAside } = startHome()
+  const { machine, bring, setAside } = startCore()
   const file = [forbidden('one'), allowed('two', 3)]
   await bring(file)
   expect(machine.control('message.settle', { ids: ['one', 'two'] }, anna)).toEqual({ value: 2 })
@@ -131,7 +131,7 @@ test('regression: an old file brings back nothing that its sender has discarded,
 })
 
 test('regression: an old file does not post again what retention has removed', async () => {
-  const { machine, bring, setAside } = startHome()
+  const { machine, bring, setAside } = startCore()
   await bring([allowed('one')])
   machine.db.exec('DELETE FROM message; UPDATE channel SET retentionDays = 1, floor = head + 1')
   machine.machine.load()
@@ -140,7 +140,7 @@ test('regression: an old file does not post again what retention has removed', a
 })
 
 test('regression: an edit or deletion that was stored is not called refused when it comes again', async () => {
-  const { machine, bring } = startHome()
+  const { machine, bring } = startCore()
   const file = [allowed('one'), [1, 1, 2, 'edit', 3, 'other'], [2, 1, 2, 'deletion', 3]]
   await bring(file)
   machine.control('person.suspend', { id: anna.id })
@@ -150,7 +150,7 @@ test('regression: an edit or deletion that was stored is not called refused when
 })
 
 test('regression: after home was set back, what has waited changes no other message that has got the same sequence', async () => {
-  const { bring, setAside } = startHome()
+  const { bring, setAside } = startCore()
   const writer = { person: anna.id, changedAt: 0, channel: idOf('c', 1), session: idOf('s', 1) }
   expect(await bring([allowed('of nobody')], 5, { ...writer, person: 'p_later' })).toEqual([
     [1, 'conflict', unknownWriter, null],
@@ -169,27 +169,27 @@ test('regression: after home was set back, what has waited changes no other mess
 })
 
 test('regression: nothing is set aside under a time that has not come', async () => {
-  const { machine, bring, setAside } = startHome()
+  const { machine, bring, setAside } = startCore()
   await bring([forbidden('one')], Number.MAX_SAFE_INTEGER)
   expect(setAside()).toMatchObject([{ at: machine.machine.at }])
 })
 
 test('regression: a disk that is full when an entry is committed ends the line, not the process', async () => {
-  const { bring } = startHome(new HoldfastError('disk-full', 'The disk is full.'))
+  const { bring } = startCore(new HoldfastError('disk-full', 'The disk is full.'))
   await expect(bring([allowed('one')])).rejects.toThrow('Import it again')
 })
 
 test('regression: who writes through a gateway, where nothing can wait, is told of a full disk', async () => {
-  const { bring } = startHome(new HoldfastError('disk-full', 'The disk is full.'), true)
+  const { bring } = startCore(new HoldfastError('disk-full', 'The disk is full.'), true)
   expect(await bring([allowed('one')], null)).toEqual([[1, 'disk-full', 'The disk is full.', null]])
 })
 
 test('regression: an entry that could not be set aside stays at its site', async () => {
-  expect((await startHome(lostWriter()).bring([forbidden('one')])).map(isUndecided)).toEqual([true])
+  expect((await startCore(lostWriter()).bring([forbidden('one')])).map(isUndecided)).toEqual([true])
 })
 
 test('regression: a state that cannot be read ends the line, not the process', async () => {
-  const { machine, bring } = startHome()
+  const { machine, bring } = startCore()
   const answers = bring([])
   machine.db.close()
   await expect(answers).rejects.toThrow('Import it again')

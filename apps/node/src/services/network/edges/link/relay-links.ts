@@ -6,7 +6,7 @@ import { type BundleSource, LinkStreams } from '../../../../edge/link/link-strea
 import type { LinkUsage } from '../../../../edge/link/link-usage.ts'
 import { PacedLink } from '../../../../edge/link/paced-link.ts'
 import type { CoreFrame } from '../../../../edge/link/protocol.ts'
-import { type HomeNodes, homeKind } from '../../../../edge/link/relay-link.ts'
+import { type CoreNodes, coreKind } from '../../../../edge/link/relay-link.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import { linkBoundary } from '../../../../platform/error-boundary.ts'
 import type { Logger } from '../../../../platform/logger.ts'
@@ -129,8 +129,8 @@ export class RelayLinks {
       address,
       httpsPort,
     }))
-    const payload: HomeNodes = { nodes, authorities: authorities() }
-    say(socket, { t: 'tell', kind: homeKind, payload })
+    const payload: CoreNodes = { nodes, authorities: authorities() }
+    say(socket, { t: 'tell', kind: coreKind, payload })
   }
 }
 

@@ -84,42 +84,42 @@ class Facility extends TestMachine {
 }
 
 test('what came through a lost edge node after it was away is marked, and the channel is told', () => {
-  using home = new Facility()
-  home.line(0, true)
-  home.say('before', 1)
-  home.line(1000, false)
+  using coreNode = new Facility()
+  coreNode.line(0, true)
+  coreNode.say('before', 1)
+  coreNode.line(1000, false)
   // Nobody carries a machine away in so little time.
-  home.line(1000, true)
-  home.say('after a moment', 1)
-  home.line(1000, false)
-  home.line(minuteMs, true)
-  home.say('of whom?', 1)
-  home.say('at home')
-  expect(home.doubted()).toEqual([])
-  expect(home.control('edge.remove', { id: edge, isLost: true })).toEqual({ value: 1 })
-  expect(home.doubted()).toEqual(['of whom?'])
-  expect(home.entries().at(-1)).toMatchObject({ kind: 'notice', from: idOf('p', 1), target: 5 })
-  expect(home.entries().at(-1)?.body).toContain('1 message above came through the edge node pier')
-  expect(home.say('too late', 1)).toMatchObject({ refused: ['forbidden', expect.any(String)] })
+  coreNode.line(1000, true)
+  coreNode.say('after a moment', 1)
+  coreNode.line(1000, false)
+  coreNode.line(minuteMs, true)
+  coreNode.say('of whom?', 1)
+  coreNode.say('at home')
+  expect(coreNode.doubted()).toEqual([])
+  expect(coreNode.control('edge.remove', { id: edge, isLost: true })).toEqual({ value: 1 })
+  expect(coreNode.doubted()).toEqual(['of whom?'])
+  expect(coreNode.entries().at(-1)).toMatchObject({ kind: 'notice', from: idOf('p', 1), target: 5 })
+  expect(coreNode.entries().at(-1)?.body).toContain('1 message above came through the edge node pier')
+  expect(coreNode.say('too late', 1)).toMatchObject({ refused: ['forbidden', expect.any(String)] })
 })
 
 test('the time can be said, changed and taken back', () => {
-  using home = new Facility()
-  home.line(0, true)
-  home.say('one', 1)
-  const since = home.now + 1
-  home.say('two', 1)
-  home.say('three', 1)
-  const remove = (more: object) => home.control('edge.remove', { id: edge, isLost: true, ...more })
+  using coreNode = new Facility()
+  coreNode.line(0, true)
+  coreNode.say('one', 1)
+  const since = coreNode.now + 1
+  coreNode.say('two', 1)
+  coreNode.say('three', 1)
+  const remove = (more: object) => coreNode.control('edge.remove', { id: edge, isLost: true, ...more })
   expect(remove({ since })).toEqual({ value: 2 })
-  expect(home.doubted()).toEqual(['two', 'three'])
+  expect(coreNode.doubted()).toEqual(['two', 'three'])
   // It is found out later that it was gone before.
   expect(remove({ since: 0 })).toEqual({ value: 3 })
-  expect(home.doubted()).toEqual(['one', 'two', 'three'])
+  expect(coreNode.doubted()).toEqual(['one', 'two', 'three'])
   expect(remove({ since: null })).toEqual({ value: 0 })
-  expect(home.doubted()).toEqual([])
-  expect(home.entries().at(-1)?.body).toContain('not marked any more')
-  const actions = home.db
+  expect(coreNode.doubted()).toEqual([])
+  expect(coreNode.entries().at(-1)?.body).toContain('not marked any more')
+  const actions = coreNode.db
     .prepare("SELECT action FROM audit_event WHERE action LIKE 'edge.%' ORDER BY seq")
     .pluck()
     .all()
@@ -127,59 +127,64 @@ test('the time can be said, changed and taken back', () => {
 })
 
 test('a change that came through a lost edge node marks the message, until its writer changes it at home', () => {
-  using home = new Facility()
-  home.line(0, true)
-  home.say('mine')
-  home.at(0, [1, 1, 2, 'edit', 3, 'of whom?', 1])
-  home.control('edge.remove', { id: edge, isLost: true, since: 0 })
-  expect(home.doubted()).toEqual(['of whom?'])
-  home.at(0, [1, 1, 2, 'again', 3, 'mine again'])
-  expect(home.doubted()).toEqual([])
+  using coreNode = new Facility()
+  coreNode.line(0, true)
+  coreNode.say('mine')
+  coreNode.at(0, [1, 1, 2, 'edit', 3, 'of whom?', 1])
+  coreNode.control('edge.remove', { id: edge, isLost: true, since: 0 })
+  expect(coreNode.doubted()).toEqual(['of whom?'])
+  coreNode.at(0, [1, 1, 2, 'again', 3, 'mine again'])
+  expect(coreNode.doubted()).toEqual([])
 })
 
 test('another edge node with the same name is another one', () => {
-  using home = new Facility()
-  home.say('old', 1)
-  home.control('edge.remove', { id: edge, isLost: true, since: 0 })
-  home.invite(idOf('e', 2), 'pier')
-  expect(home.say('new', 2)).toBe(5)
-  expect(home.doubted()).toEqual(['old'])
+  using coreNode = new Facility()
+  coreNode.say('old', 1)
+  coreNode.control('edge.remove', { id: edge, isLost: true, since: 0 })
+  coreNode.invite(idOf('e', 2), 'pier')
+  expect(coreNode.say('new', 2)).toBe(5)
+  expect(coreNode.doubted()).toEqual(['old'])
 })
 
 test.each([
   ['at once', [{ isLost: true }]],
   ['after it was removed', [{ isLost: false }, { isLost: true }]],
 ])('regression: said to be lost %s, an edge node loses every session that it has seen', (_, removals) => {
-  using home = new Facility()
-  home.invite(idOf('e', 2), 'hut')
-  const sessions = [home.signIn(51, 'pier'), home.signIn(52), home.signIn(53), home.signIn(54, 'hut')]
-  home.at(0, [4, 'edge.shown', systemActor, { edge, session: sessions[1] }])
-  expect(sessions.every((id) => home.has(id))).toBe(true)
-  for (const removal of removals) home.control('edge.remove', { id: edge, ...removal })
-  expect(sessions.map((id) => home.has(id))).toEqual([false, false, true, true])
+  using coreNode = new Facility()
+  coreNode.invite(idOf('e', 2), 'hut')
+  const sessions = [
+    coreNode.signIn(51, 'pier'),
+    coreNode.signIn(52),
+    coreNode.signIn(53),
+    coreNode.signIn(54, 'hut'),
+  ]
+  coreNode.at(0, [4, 'edge.shown', systemActor, { edge, session: sessions[1] }])
+  expect(sessions.every((id) => coreNode.has(id))).toBe(true)
+  for (const removal of removals) coreNode.control('edge.remove', { id: edge, ...removal })
+  expect(sessions.map((id) => coreNode.has(id))).toEqual([false, false, true, true])
   // Through the next one of its name.
-  home.invite(idOf('e', 3), 'pier')
-  const later = home.signIn(55, 'pier')
-  home.control('edge.remove', { id: edge, isLost: true, since: 0 })
-  expect(home.has(later)).toBe(true)
+  coreNode.invite(idOf('e', 3), 'pier')
+  const later = coreNode.signIn(55, 'pier')
+  coreNode.control('edge.remove', { id: edge, isLost: true, since: 0 })
+  expect(coreNode.has(later)).toBe(true)
 })
 
 test('regression: a session that has gone on to another edge node ends when the one before is said to be lost', () => {
-  using home = new Facility()
-  const [session, hut] = [home.signIn(51), idOf('e', 2)]
-  home.invite(hut, 'hut')
-  home.at(0, [4, 'edge.shown', systemActor, { edge, session }])
-  home.control('edge.remove', { id: edge, isLost: false })
-  home.at(0, [4, 'edge.shown', systemActor, { edge: hut, session }])
-  expect(home.has(session)).toBe(true)
-  home.control('edge.remove', { id: edge, isLost: true })
-  expect(home.has(session)).toBe(false)
+  using coreNode = new Facility()
+  const [session, hut] = [coreNode.signIn(51), idOf('e', 2)]
+  coreNode.invite(hut, 'hut')
+  coreNode.at(0, [4, 'edge.shown', systemActor, { edge, session }])
+  coreNode.control('edge.remove', { id: edge, isLost: false })
+  coreNode.at(0, [4, 'edge.shown', systemActor, { edge: hut, session }])
+  expect(coreNode.has(session)).toBe(true)
+  coreNode.control('edge.remove', { id: edge, isLost: true })
+  expect(coreNode.has(session)).toBe(false)
 })
 
 test('regression: a sign-in that was on its way when its edge node was removed opens no session', () => {
-  using home = new Facility()
-  home.control('edge.remove', { id: edge, isLost: true })
-  expect(home.has(home.signIn(51, 'pier'))).toBe(false)
+  using coreNode = new Facility()
+  coreNode.control('edge.remove', { id: edge, isLost: true })
+  expect(coreNode.has(coreNode.signIn(51, 'pier'))).toBe(false)
 })
 
 test.each([true, false])(

@@ -6,10 +6,10 @@ import { costOf } from './scope.ts'
 const dayMs = 86_400_000
 
 test('what a scope costs is told by the messages that it has, and by those of the last week', () => {
-  using home = new TestMachine().setUp().populate()
-  const { directory } = home.machine
+  using core = new TestMachine().setUp().populate()
+  const { directory } = core.machine
   const say = (channelNo: number, count: number, day: number) =>
-    home.apply(
+    core.apply(
       Array.from({ length: count }, (_, i) => {
         const body = `gate ${i * 7919} is open on day ${day}`
         return [0, channelNo, 1, `${channelNo} ${day} ${i}`, body, 0, null]
@@ -22,7 +22,7 @@ test('what a scope costs is told by the messages that it has, and by those of th
   const cost = (channels: string[] | null, days: number | null = null) =>
     costOf(
       { channels: channels && new Set(channels), groups: null, days },
-      { directory, feed: new Feed(home.db, directory), now: 120 * dayMs },
+      { directory, feed: new Feed(core.db, directory), now: 120 * dayMs },
     )
   const [all, one, recent] = [cost(null), cost([idOf('c', 1)]), cost([idOf('c', 1)], 7)]
   expect(one.channels).toBe(1)

@@ -1,9 +1,9 @@
 /** Where an edge node belongs; kept in node.db, so that it is known before anything of the state is. */
 import * as z from 'zod'
-import { homeNodesSchema } from '../edge/link/relay-link.ts'
+import { coreNodesSchema } from '../edge/link/relay-link.ts'
 import type { NodeValues } from './node-values.ts'
 
-const homeSchema = z.object({
+const coreAddressSchema = z.object({
   /** By which home knows this node. */
   edgeId: z.string(),
   /** Addresses of the nodes at home, `https://host:port`, as the invitation named them. */
@@ -11,16 +11,16 @@ const homeSchema = z.object({
   /** Where clients reach this node, beside the addresses that the machine has. */
   address: z.string().optional(),
   /** Of a relay: where the nodes at home are, as it was told last. */
-  relay: homeNodesSchema.optional(),
+  relay: coreNodesSchema.optional(),
 })
-export type HomePlace = z.output<typeof homeSchema>
+export type CoreAddress = z.output<typeof coreAddressSchema>
 
 const key = 'home'
 
 /** Null: this is no edge node. */
-export function homePlace(values: NodeValues): HomePlace | null {
+export function coreAddress(values: NodeValues): CoreAddress | null {
   const kept = values.read(key)
-  return kept === null ? null : homeSchema.parse(kept.value)
+  return kept === null ? null : coreAddressSchema.parse(kept.value)
 }
 
-export const keepHomePlace = (values: NodeValues, place: HomePlace): void => values.note(key, place)
+export const keepCoreAddress = (values: NodeValues, place: CoreAddress): void => values.note(key, place)

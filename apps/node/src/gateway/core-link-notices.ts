@@ -6,7 +6,7 @@ import { priorities } from '@holdfast/api/contract/names'
 import { msg } from '@holdfast/api/contract/node-text'
 import { kindNumber, operations, ruleOf } from '@holdfast/api/contract/operations'
 import type { Listeners } from '../data/changes.ts'
-import { type Home, homeLine } from '../data/standing.ts'
+import { coreLinkState, type RemoteCore } from '../data/standing.ts'
 import type { LinkState } from '../edge/link/link-status.ts'
 import { wording } from '../platform/texts.ts'
 import { mayRead } from '../state/conversation.ts'
@@ -18,7 +18,7 @@ import type { Connection } from './connection.ts'
 import type { FanOut } from './fan-out.ts'
 
 export function lineNotice(state: LinkState): ServerFrame {
-  const about = { code: 'home', home: homeLine(state) } as const
+  const about = { code: 'home', home: coreLinkState(state) } as const
   return state.isLive
     ? { t: 'notice', level: 'info', ...wording(msg`The link to the core is restored.`), ...about }
     : {
@@ -75,13 +75,17 @@ function tellApplied(fanOut: FanOut, directory: Directory, entry: PendingEffect)
 }
 
 /** Tells somebody who has come what waited here before. */
-export async function tellPending(connection: Connection, home: Home, directory: Directory): Promise<void> {
+export async function tellPending(
+  connection: Connection,
+  remoteCore: RemoteCore,
+  directory: Directory,
+): Promise<void> {
   if (!connection.listens) return
-  for (const entry of await home.pending()) {
+  for (const entry of await remoteCore.pending()) {
     if (!mayRead(directory.channelsByNo.get(entry.channelNo), connection.personNo)) continue
     if (!knowsKind(connection, entry)) continue
     if (ruleOf(entry.name).isPrivate && entry.personNo !== connection.personNo) continue
-    const isToSign = entry.personNo === connection.personNo && home.offline.has(connection.sessionId)
+    const isToSign = entry.personNo === connection.personNo && remoteCore.offline.has(connection.sessionId)
     const from = directory.channelsByNo.get(entry.channelNo)?.members.get(connection.personNo)?.from ?? 1
     connection.sendText(
       withoutHiddenEdits(pendingText(directory, entry, isToSign ? { sign: true } : {}), from),
