@@ -149,14 +149,14 @@ async function measureLine() {
     window: 1,
     bodyBytes: 200,
   }
-  const beside = runMeasured({ ...load, warmUpMs: 1_000, measureMs: 10_000 }, core.pid)
+  const concurrent = runMeasured({ ...load, warmUpMs: 1_000, measureMs: 10_000 }, core.pid)
   const full = waiting()
   line.repair()
   await until(() => waiting() < full)
   const startedAt = performance.now()
   await until(() => waiting() === 0)
   const replaySeconds = (performance.now() - startedAt) / 1_000
-  const { p99Ms } = await beside
+  const { p99Ms } = await concurrent
   connection.close()
   return { messageBytes, markedBytes, resumeBytes, replaySeconds, p99Ms }
 }

@@ -42,7 +42,7 @@ const containers: Record<string, Container> = parse(
   { merge: true },
 ).services
 const isGateway = (name: string) => name.startsWith('gateway-')
-const beside = Object.keys(containers).filter((name) => name !== 'log' && !isGateway(name))
+const workers = Object.keys(containers).filter((name) => name !== 'log' && !isGateway(name))
 
 const haproxyProgram = '/usr/sbin/haproxy'
 const root = mkdtempSync(join(tmpdir(), 'holdfast-services-'))
@@ -102,7 +102,7 @@ beforeAll(async () => {
   mkdirSync(ui)
   writeFileSync(join(ui, 'index.html'), '<!doctype html><title>The pages</title>')
   // They wait for the process that has the log, as containers start in any order.
-  for (const name of beside)
+  for (const name of workers)
     services.set(name, new Daemon(dataDir, ['--port', String(await freePort())], { env: settingsOf(name) }))
   const names = { facility: 'Test', nodeName: 'node1', admin: ownerName, password: testPassword }
   await initialize({ dataDir, ...names }, { env: settingsOf('log') })
@@ -175,8 +175,8 @@ test('every service answers from its own process, also through a gateway', async
   expect(rows.map(({ remote }) => remote)).toContainEqual(expect.stringMatching(/^127\.1\./))
   expect(await api.discovery.dns.query()).toBeDefined()
   expect((await caller().call('/')).body).toContain('The pages')
-  const asked = beside.filter((name) => !services.get(name)?.log.includes('"level":50'))
-  expect(asked).toEqual(beside)
+  const asked = workers.filter((name) => !services.get(name)?.log.includes('"level":50'))
+  expect(asked).toEqual(workers)
 })
 
 test('regression: a batch is answered by its service, and refused as a whole when it is for several', async () => {

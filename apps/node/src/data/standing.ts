@@ -4,7 +4,7 @@ import type { Pace, StatusView } from '@holdfast/api/contract/overview'
 import type { Text } from '@holdfast/api/contract/text-fields'
 import type { EdgeLog } from '../edge/edge-log.ts'
 import type { LinkState } from '../edge/link/link-status.ts'
-import type { BesideLog } from '../log/beside/beside-log.ts'
+import type { WorkerLog } from '../log/worker/worker-log.ts'
 import type { PeerLinks } from '../peer/peer-links.ts'
 import type { Clock } from '../platform/clock.ts'
 import type { Holds } from './holds.ts'
@@ -68,7 +68,7 @@ export const singleStanding = (holds: Holds): Standing => ({
 })
 
 /** Another process of a node that is alone. What a service does for all, it does in the one process that has it. */
-export const besideStanding = ({ peers }: Pick<BesideLog, 'peers'>): Standing => ({
+export const workerStanding = ({ peers }: Pick<WorkerLog, 'peers'>): Standing => ({
   mode: 'single',
   isGateway: false,
   leads: () => true,

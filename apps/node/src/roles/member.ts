@@ -35,7 +35,7 @@ import { MemberMachines } from '../services/operations/updates/member-machines.t
 import { SiteUpdates } from '../services/operations/updates/sites/site-updates.ts'
 import { coreParts } from './core-parts.ts'
 import type { NodeRole, NodeRoleOptions } from './node-role.ts'
-import { prepareBeside } from './restore/run-restore.ts'
+import { prepareInThread } from './restore/run-restore.ts'
 import { Role } from './role.ts'
 import { sharedServices } from './shared-services.ts'
 
@@ -74,7 +74,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
   const lost = new LostEntries({ ...core, readIndex: () => core.log.readIndex() })
   const files = new Files(shared)
   const fileCopies: MemberFiles = new MemberFiles(core, cluster, files)
-  const backups = new Backups({ ...shared, snapshots: cluster.snapshots, restore: prepareBeside })
+  const backups = new Backups({ ...shared, snapshots: cluster.snapshots, restore: prepareInThread })
   const machines = new MemberMachines(core, cluster)
   const sites: SiteUpdates = new SiteUpdates({ ...shared, edges: () => edges.registry.list() })
   const updates = new MachineUpdates({ ...shared, sites, others: () => machines.ask() })

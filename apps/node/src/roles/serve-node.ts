@@ -4,10 +4,10 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Config, ConfigInput } from '../config/config.ts'
 import { type Environment, readEnvironment } from '../config/env.ts'
 import { loadConfig } from '../config/load-config.ts'
-import { openBesideFolder } from '../data/beside-folder.ts'
 import { coreAddress } from '../data/core-address.ts'
 import { openDataFolder } from '../data/data-folder.ts'
 import { makeHost } from '../data/host.ts'
+import { openWorkerFolder } from '../data/worker-folder.ts'
 import { systemClock } from '../platform/clock.ts'
 import { LogFiles } from '../platform/log-files.ts'
 import { createLogger, type Logger } from '../platform/logger.ts'
@@ -130,7 +130,7 @@ class Serving {
 
   private async open(): Promise<Started> {
     const { config } = this
-    const node = config.services.includes('log') ? await this.ownRole() : await this.besideRole()
+    const node = config.services.includes('log') ? await this.ownRole() : await this.workerRole()
     const { folder } = node.role.core
     try {
       await node.role.start()
@@ -189,14 +189,14 @@ class Serving {
   }
 
   /** A process that works on the data folder of another one. */
-  private async besideRole(): Promise<NodeRole> {
+  private async workerRole(): Promise<NodeRole> {
     const { config, logger, restart } = this
     const { dataDir, services } = config
-    const { linkToLog } = await import('../log/beside/beside-log.ts')
-    const { beside } = await import('./beside.ts')
+    const { linkToLog } = await import('../log/worker/worker-log.ts')
+    const { worker } = await import('./worker.ts')
     const link = await linkToLog({ dataDir, services, version, logger, signal: this.stopping.signal })
-    const host = makeHost(openBesideFolder(dataDir, services.join('-')), logger)
-    return beside({ host, config, listeningSockets: [], restart }, link)
+    const host = makeHost(openWorkerFolder(dataDir, services.join('-')), logger)
+    return worker({ host, config, listeningSockets: [], restart }, link)
   }
 
   /** A load balancer needs time to notice that the node is leaving, and would send connections to a closed port. */

@@ -28,7 +28,7 @@ import { SiteUpdates } from '../services/operations/updates/sites/site-updates.t
 import { coreParts } from './core-parts.ts'
 import { beginNewIdentity } from './new-identity.ts'
 import type { NodeRole, NodeRoleOptions } from './node-role.ts'
-import { prepareBeside } from './restore/run-restore.ts'
+import { prepareInThread } from './restore/run-restore.ts'
 import { Role } from './role.ts'
 import { sharedServices } from './shared-services.ts'
 
@@ -54,7 +54,7 @@ export function single(options: NodeRoleOptions): NodeRole & { role: Role } {
   })
   const lost = new LostEntries(core)
   const files = new Files(shared)
-  const backups = new Backups({ ...shared, snapshots, restore: prepareBeside })
+  const backups = new Backups({ ...shared, snapshots, restore: prepareInThread })
   const certificates = certificatesPart(shared)
   const renewed = () => certificates.look()
   const sites: SiteUpdates = new SiteUpdates({ ...shared, edges: () => edges.registry.list() })
@@ -107,7 +107,7 @@ export function single(options: NodeRoleOptions): NodeRole & { role: Role } {
       dataDir: folder.path,
       paths: appliancePaths(readEnvironment().machineRoot),
       setup,
-      prepare: prepareBeside,
+      prepare: prepareInThread,
       restart,
       logger,
     }),

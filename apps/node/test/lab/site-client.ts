@@ -42,7 +42,7 @@ await client.send(channel, 'a file', { files: [file] })
 console.log('ready')
 await lines.next()
 
-async function beside(file: Promise<unknown>): Promise<SiteReport['up']> {
+async function duringTransfer(file: Promise<unknown>): Promise<SiteReport['up']> {
   let isBesideFile = true
   const over = () => {
     isBesideFile = false
@@ -65,7 +65,7 @@ const get = new Promise<void>((resolve, reject) => {
     .once('error', reject)
     .end()
 })
-const down = await beside(get)
-const up = await beside(put())
+const down = await duringTransfer(get)
+const up = await duringTransfer(put())
 console.log(JSON.stringify({ up, down } satisfies SiteReport))
 process.exit()

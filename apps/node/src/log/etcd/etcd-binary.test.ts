@@ -58,8 +58,8 @@ describe('without a configured one', () => {
     program('usr/bin/holdfast', '0')
     const installed = program('usr/lib/holdfast/etcd/etcd', '3.5.16')
     expect(look('usr/lib/holdfast/app/bundle').path).toBe(installed)
-    const beside = program('usr/lib/holdfast/app/bundle/etcd', '3.5.17')
-    expect(look('usr/lib/holdfast/app/bundle').path).toBe(beside)
+    const bundled = program('usr/lib/holdfast/app/bundle/etcd', '3.5.17')
+    expect(look('usr/lib/holdfast/app/bundle').path).toBe(bundled)
   })
 
   it('one that is too old is passed over for the system’s', () => {

@@ -59,13 +59,13 @@ export function findEtcd(
 
 /** Places that belong to the program; never above its own folder, where others may put files. */
 function ownPaths(moduleFolder: string): string[] {
-  const beside = join(moduleFolder, 'etcd')
+  const bundled = join(moduleFolder, 'etcd')
   const root = programRoot(moduleFolder)
-  if (root === null) return [beside]
+  if (root === null) return [bundled]
   const tools = join(root, '.tools/etcd')
   const fetched = existsSync(tools) ? readdirSync(tools).sort(newestFirst) : []
   return [
-    beside,
+    bundled,
     ...fetched.map((version) => join(tools, version, 'etcd')),
     join(root, 'lib/holdfast/etcd/etcd'),
   ]

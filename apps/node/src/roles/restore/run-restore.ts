@@ -24,7 +24,7 @@ export type FromRestoreThread =
  * Prepares a node (prepare.ts) beside the one that runs.
  * @throws Error with the `name`, `message` and `testFault` of the error that `prepareNode` threw
  */
-export function prepareBeside(
+export function prepareInThread(
   request: RestoreRequest,
   { signal, say }: { signal: AbortSignal; say: (text: string, step: RestoreStep) => void },
 ): Promise<TestResult> {

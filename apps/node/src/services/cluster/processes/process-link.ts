@@ -3,8 +3,8 @@ import { jobStatusSchema } from '@holdfast/api/contract/jobs'
 import type { WebSocket } from 'ws'
 import type { Service } from '../../../config/config.ts'
 import { heartbeatsKind } from '../../../edge/link/protocol.ts'
-import { encode, type FromBeside, type Outcome, type ToBeside } from '../../../log/beside/protocol.ts'
 import type { Log, Settle } from '../../../log/log.ts'
+import { encode, type FromWorker, type Outcome, type ToWorker } from '../../../log/worker/protocol.ts'
 import type { AlertCode } from '../../../platform/alert-codes.ts'
 import { AlertSet, type Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
@@ -54,7 +54,7 @@ export class ProcessLink {
     this.#name = options.services.join()
   }
 
-  heard(message: FromBeside): void {
+  heard(message: FromWorker): void {
     const { log, clock, presence, typing, onReady } = this.#o
     if (message.t === 'begin') {
       this.#hasBegun = true
@@ -137,12 +137,12 @@ export class ProcessLink {
     if (outcomes.length > 0) this.#say({ t: 'outcomes', outcomes })
   }
 
-  #alerted({ code, alert }: Extract<FromBeside, { t: 'alert' }>): void {
+  #alerted({ code, alert }: Extract<FromWorker, { t: 'alert' }>): void {
     if (alert === null) this.#raised.clear(code as AlertCode)
     else this.#raised.raise({ level: alert.level, code: code as AlertCode, message: textOf(alert) })
   }
 
-  #say(message: ToBeside): void {
+  #say(message: ToWorker): void {
     this.#o.socket.send(encode(message))
   }
 }

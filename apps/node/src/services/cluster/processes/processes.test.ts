@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { BesideLog, linkToLog } from '../../../log/beside/beside-log.ts'
 import type { FacilityTime } from '../../../log/facility-time.ts'
 import type { Commit } from '../../../log/log.ts'
+import { linkToLog, WorkerLog } from '../../../log/worker/worker-log.ts'
 import { systemClock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { startJobs } from '../../../platform/jobs/jobs-fixture.ts'
@@ -53,7 +53,7 @@ async function start() {
     processes,
     onCopy,
     socket,
-    log: new BesideLog(socket, { clock, logger: createLogger({ level: 'silent' }), onGone }),
+    log: new WorkerLog(socket, { clock, logger: createLogger({ level: 'silent' }), onGone }),
     onGone,
     link,
     clock,
@@ -123,7 +123,7 @@ test('regression: a process that talks nonsense is cut off, and does not end the
   const [code] = await once(socket, 'close')
   expect(code).toBe(1006)
   expect(onGone).toHaveBeenCalledOnce()
-  new BesideLog(await link(), { clock, logger: createLogger({ level: 'silent' }), onGone }).ready()
+  new WorkerLog(await link(), { clock, logger: createLogger({ level: 'silent' }), onGone }).ready()
   expect(await processes.reach('discovery')).toContain('discovery')
 })
 

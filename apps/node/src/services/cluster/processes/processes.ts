@@ -7,15 +7,15 @@ import { type WebSocket, WebSocketServer } from 'ws'
 import { services as allServices, type Config, type Service } from '../../../config/config.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
 import type { News, Part } from '../../../data/part.ts'
+import type { Commit } from '../../../log/log.ts'
 import {
   decode,
   encode,
-  type FromBeside,
+  type FromWorker,
   logSocket,
   requestSocket,
   socketFolder,
-} from '../../../log/beside/protocol.ts'
-import type { Commit } from '../../../log/log.ts'
+} from '../../../log/worker/protocol.ts'
 import { linkBoundary } from '../../../platform/error-boundary.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import { watchLink } from '../../network/edges/link/link-watch.ts'
@@ -123,9 +123,9 @@ export class Processes implements Part {
   }
 
   /** A fault of another process must not end this one. */
-  #hearing(socket: WebSocket, hear: (message: FromBeside) => void): (data: Buffer) => void {
+  #hearing(socket: WebSocket, hear: (message: FromWorker) => void): (data: Buffer) => void {
     const boundary = linkBoundary(this.#o.logger, socket, { transport: 'worker socket' })
-    return boundary.guard((data) => hear(decode<FromBeside>(data)))
+    return boundary.guard((data) => hear(decode<FromWorker>(data)))
   }
 
   #socketOf(service: Service): string | null {
@@ -137,7 +137,7 @@ export class Processes implements Part {
     return [...this.#links.values()].find(({ services }) => services.includes(service))
   }
 
-  #greet(socket: WebSocket, hello: FromBeside): void {
+  #greet(socket: WebSocket, hello: FromWorker): void {
     const services = hello.t === 'hello' ? (hello.services as Service[]) : []
     const why = this.#refusal(hello, services)
     if (why !== null) return void socket.close(closeCodes.shuttingDown, why)
@@ -160,7 +160,7 @@ export class Processes implements Part {
     this.#o.logger.info({ services }, 'worker process connected')
   }
 
-  #refusal(hello: FromBeside, services: readonly Service[]): string | null {
+  #refusal(hello: FromWorker, services: readonly Service[]): string | null {
     const { version, others } = this.#o
     if (hello.t !== 'hello') return 'the worker process sent no hello message'
     if (hello.version !== version) return `the main process runs version ${version}, not ${hello.version}`

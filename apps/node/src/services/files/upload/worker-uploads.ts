@@ -17,7 +17,7 @@ import { optionalNodeText } from '@holdfast/api/contract/node-text-schema'
 import * as z from 'zod'
 import type { Authority } from '../../../data/authority.ts'
 import type { Part } from '../../../data/part.ts'
-import { socketFolder } from '../../../log/beside/protocol.ts'
+import { socketFolder } from '../../../log/worker/protocol.ts'
 import { FileCall } from '../site/link-calls.ts'
 import type { FileUploads, WantedUpload } from './file-uploads.ts'
 

@@ -68,9 +68,9 @@ test('files are links beside the backup, and come back from there and from the o
   const [first = ''] = ids
   expect(statSync(join(filesFolder(path), first)).ino).toBe(statSync(live(first)).ino)
   expect((await listBackups(folder)).files).toMatchObject([{ file, files }])
-  const beside = await restored(path, 'from-folder')
-  expect(beside.files).toEqual(files)
-  expect(await contentsIn(beside.dataDir)).toEqual(contents)
+  const fromFolder = await restored(path, 'from-folder')
+  expect(fromFolder.files).toEqual(files)
+  expect(await contentsIn(fromFolder.dataDir)).toEqual(contents)
   const one = await restored(await carriedAway(path, 'one.hfbackup'), 'from-one')
   expect(one.files).toEqual(files)
   expect(await contentsIn(one.dataDir)).toEqual(contents)

@@ -60,17 +60,17 @@ export async function gatherFiles(
   { from, to, spareBytes }: { from: string; to: string; spareBytes: number },
 ): Promise<BackupContent> {
   if (wanted.length === 0) return { count: 0, bytes: 0, missing: 0 }
-  const beside = dirname(to)
+  const targetFolder = dirname(to)
   // After a power cut the unfinished backup, by which this folder is found, must be there.
-  await syncFolder(beside)
+  await syncFolder(targetFolder)
   await mkdir(to, { mode: 0o700 })
-  const earlier = (await readdir(beside)).filter(
+  const earlier = (await readdir(targetFolder)).filter(
     (name) => name.endsWith(filesSuffix) && name !== basename(to),
   )
   const places = earlier
     .toSorted()
     .toReversed()
-    .map((name) => join(beside, name))
+    .map((name) => join(targetFolder, name))
   const has: BackupContent = { count: 0, bytes: 0, missing: 0 }
   const copied: WantedFile[] = []
   for (const file of wanted) {

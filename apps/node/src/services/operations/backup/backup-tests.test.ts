@@ -6,7 +6,7 @@ import { recoveryKeyText } from '@holdfast/api/contract/recovery-key-text'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import { proposerOf, TestLog } from '../../../log/log-fixture.ts'
 import { createLogger } from '../../../platform/logger.ts'
-import { prepareBeside } from '../../../roles/restore/run-restore.ts'
+import { prepareInThread } from '../../../roles/restore/run-restore.ts'
 import { isBeingTested } from '../../../state/apply/backup.ts'
 import { filesFolder } from './backup-files.ts'
 import { hashesIn, TestFacility } from './backup-fixture.ts'
@@ -53,7 +53,7 @@ const actions = () =>
   log.db.prepare("SELECT action FROM audit_event WHERE action LIKE 'backup.%' ORDER BY seq").pluck().all()
 
 function service({
-  restore = prepareBeside as BackupTestsOptions['restore'],
+  restore = prepareInThread as BackupTestsOptions['restore'],
   clusterFile = join(facility.dataDir, 'cluster.db'),
 } = {}) {
   const { db, directory, proposer, clock } = log
@@ -131,7 +131,7 @@ test('too little disk space is found by the estimate, or else by the restore bef
   truncateSync(clusterFile, sparseBytes)
   await expect(service({ clusterFile }).begin(file)).rejects.toMatchObject({ code: 'disk-full' })
   await service({
-    restore: (request, running) => prepareBeside({ ...request, reserveBytes: sparseBytes }, running),
+    restore: (request, running) => prepareInThread({ ...request, reserveBytes: sparseBytes }, running),
   }).run(file)
   expect(status()).toMatchObject({ failedTest: null, incompleteTest: { file, fault: 'disk-full' } })
 })

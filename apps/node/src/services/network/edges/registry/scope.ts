@@ -15,7 +15,7 @@ const sampled = 500
 /** What the record of a person or channel takes on the line. */
 const recordBytes = 60
 /** What a message brings along when it comes by itself: its frame, the answer and the marks of those who have it. */
-const besideBytes = 60
+const overheadBytes = 60
 
 /** Of an edge node that there is, or as it is asked for. @throws HoldfastError `not-found` */
 export function scopeOf(value: Parameters<EdgesApi['cost']>[0], { edges }: Pick<Directory, 'edges'>): Scope {
@@ -46,7 +46,7 @@ export function costOf(
   return {
     channels: channels.length,
     firstBytes: Math.round(first * each + (channels.length + directory.people.size) * recordBytes),
-    dayBytes: Math.round((lately / knownDays) * (each + besideBytes)),
+    dayBytes: Math.round((lately / knownDays) * (each + overheadBytes)),
   }
 }
 

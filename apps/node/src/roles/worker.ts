@@ -2,14 +2,14 @@ import type { WebSocket } from 'ws'
 import type { Service } from '../config/config.ts'
 import { makeAuthority } from '../data/authority.ts'
 import { copyHold } from '../data/holds.ts'
-import { besideStanding } from '../data/standing.ts'
+import { workerStanding } from '../data/standing.ts'
 import { accessPart } from '../gateway/access-part.ts'
 import { messagesPart } from '../gateway/messages-part.ts'
 import { presencePart } from '../gateway/presence-frames.ts'
 import { profilesPart } from '../gateway/profiles-part.ts'
 import { Web } from '../http/web.ts'
-import { BesideLog } from '../log/beside/beside-log.ts'
-import { requestSocket } from '../log/beside/protocol.ts'
+import { requestSocket } from '../log/worker/protocol.ts'
+import { WorkerLog } from '../log/worker/worker-log.ts'
 import { DutyService } from '../services/alarms/duty/duty-service.ts'
 import { pagersPart } from '../services/alarms/pagers/pagers.ts'
 import { AlarmReportService } from '../services/alarms/report/alarm-report.ts'
@@ -38,10 +38,10 @@ import { Role } from './role.ts'
 import { sharedServices } from './shared-services.ts'
 
 /** Some services of a node, beside the process that owns its log. @param link to that process */
-export function beside({ host, config, restart }: NodeRoleOptions, link: WebSocket): NodeRole {
+export function worker({ host, config, restart }: NodeRoleOptions, link: WebSocket): NodeRole {
   const { folder, clock, alerts } = host
   const has = (service: Service) => config.services.includes(service)
-  const log = new BesideLog(link, {
+  const log = new WorkerLog(link, {
     logger: host.logger,
     clock,
     onGone: () => restart('the log process exited or requested a restart'),
@@ -50,7 +50,7 @@ export function beside({ host, config, restart }: NodeRoleOptions, link: WebSock
   const core = makeAuthority(host, log)
   const shared = sharedServices(core, {
     config,
-    standing: besideStanding(log),
+    standing: workerStanding(log),
     isWorker: true,
     httpsPort: () => web.port,
   })

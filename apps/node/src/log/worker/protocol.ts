@@ -14,7 +14,7 @@ import type { NodeText } from '@holdfast/api/contract/node-text'
 import type { Alert } from '@holdfast/api/contract/overview'
 import type { Commit } from '../log.ts'
 
-export type FromBeside =
+export type FromWorker =
   | { t: 'hello'; version: string; services: readonly string[] }
   | { t: 'begin' }
   /** It takes requests for its services. */
@@ -40,15 +40,15 @@ export interface Outcome {
   at: number
 }
 
-export type ToBeside =
+export type ToWorker =
   | { t: 'welcome' }
   | { t: 'begun'; index: number; chain: string; at: number }
   | { t: 'commit'; commit: Commit; chain: string }
   | { t: 'outcomes'; outcomes: Outcome[] }
   | { t: 'tell'; kind: string; payload: unknown }
 
-export const encode = (message: FromBeside | ToBeside): Buffer => serialize(message)
-export const decode = <Message extends FromBeside | ToBeside>(bytes: Buffer): Message => deserialize(bytes)
+export const encode = (message: FromWorker | ToWorker): Buffer => serialize(message)
+export const decode = <Message extends FromWorker | ToWorker>(bytes: Buffer): Message => deserialize(bytes)
 
 export const socketFolder = (dataDir: string): string => join(dataDir, 'processes')
 /** Where the process listens that owns the log. */

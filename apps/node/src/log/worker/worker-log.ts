@@ -10,12 +10,12 @@ import { LinkPeers } from '../link-peers.ts'
 import type { Commit, Log, Settle } from '../log.ts'
 import { shuttingDown } from '../settle.ts'
 import { StageTimes } from '../stage-times.ts'
-import { decode, encode, type FromBeside, logSocket, type Outcome, type ToBeside } from './protocol.ts'
+import { decode, encode, type FromWorker, logSocket, type Outcome, type ToWorker } from './protocol.ts'
 
 /** Between two tries to reach the process that owns the log. */
 const againMs = 500
 
-export interface BesideLinkOptions {
+export interface WorkerLinkOptions {
   dataDir: string
   services: readonly string[]
   version: string
@@ -31,7 +31,7 @@ export async function linkToLog({
   version,
   logger,
   signal,
-}: BesideLinkOptions): Promise<WebSocket> {
+}: WorkerLinkOptions): Promise<WebSocket> {
   for (let told = ''; ; ) {
     const tried = await greet(dataDir, { t: 'hello', version, services })
     if (tried instanceof WebSocket) return tried
@@ -42,7 +42,7 @@ export async function linkToLog({
 }
 
 /** @returns the connection, or why there is none */
-function greet(dataDir: string, hello: FromBeside): Promise<WebSocket | string> {
+function greet(dataDir: string, hello: FromWorker): Promise<WebSocket | string> {
   return new Promise((resolve) => {
     const socket = new WebSocket(`ws+unix:${logSocket(dataDir)}:/`, {
       perMessageDeflate: false,
@@ -60,7 +60,7 @@ function greet(dataDir: string, hello: FromBeside): Promise<WebSocket | string> 
  * The log as another process of the same node sees it: the database is the same file, commits come over a socket, and commands go
  * the other way.
  */
-export class BesideLog implements Log {
+export class WorkerLog implements Log {
   index = 0
   chain = ''
   readonly revision = 0
@@ -89,7 +89,7 @@ export class BesideLog implements Log {
     const boundary = linkBoundary(logger, socket, { transport: 'worker socket' })
     socket.on(
       'message',
-      boundary.guard((data) => this.#heard(decode<ToBeside>(data as Buffer))),
+      boundary.guard((data) => this.#heard(decode<ToWorker>(data as Buffer))),
     )
     socket.on('error', () => {})
     socket.once('close', () => this.#gone())
@@ -161,7 +161,7 @@ export class BesideLog implements Log {
     }
   }
 
-  #say(message: FromBeside): void {
+  #say(message: FromWorker): void {
     if (this.#socket.readyState === WebSocket.OPEN) this.#socket.send(encode(message))
   }
 
@@ -171,7 +171,7 @@ export class BesideLog implements Log {
     return this.#last
   }
 
-  #heard(message: ToBeside): void {
+  #heard(message: ToWorker): void {
     if (message.t === 'begun') {
       const { index, chain, at } = message
       Object.assign(this, { index, chain })

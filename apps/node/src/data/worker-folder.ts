@@ -11,7 +11,7 @@ import { MembershipFile } from './membership.ts'
  * @param name tells apart what each process makes for itself
  * @throws OpenError, TrustFileError
  */
-export function openBesideFolder(dataDir: string, name: string): DataFolder {
+export function openWorkerFolder(dataDir: string, name: string): DataFolder {
   const path = resolve(dataDir)
   const nodeDb = openDatabase(join(path, 'node.db'), { role: 'writer' })
   const trust = readTrust(path)
