@@ -98,13 +98,13 @@ async function measureLine() {
         return { id: `edge-${String(written).padStart(8, '0')}`, body: `Gate ${written % 97} is open` }
       }),
     )
-  const connect = (member: number, at: number, marks: boolean) =>
+  const connect = (member: number, at: number, receipts: boolean) =>
     connectHoldfast({
       endpoint: { protocol: 'holdfast', port: at },
       member: there!.members[member]!,
       roomAddress: there!.address,
       events: { acknowledged: () => {}, delivered: () => {}, failed: () => {} },
-      marks,
+      receipts,
     })
   const connection = await connect(0, port, false)
 

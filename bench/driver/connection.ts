@@ -29,7 +29,7 @@ export interface ConnectRequest {
   roomAddress: string
   events: ConnectionEvents
   /** Holdfast only: says of what comes that it was read, as the client of a person does. */
-  marks?: boolean
+  receipts?: boolean
   /** Takes what comes once the member is in the room, as it is and in the place of the events. */
   received?: (chunk: string) => void
 }

@@ -61,7 +61,7 @@ export function connectHoldfast(request: HoldfastRequest): Promise<Connection> {
         } else if (frame.t === 'error') fail(`${member.name}: ${frame.message}`)
         else handshake(frame)
       }
-      const last = request.marks && frames.findLast(({ t }) => t === 'entry')
+      const last = request.receipts && frames.findLast(({ t }) => t === 'entry')
       if (last)
         socket.send(JSON.stringify({ t: 'mark', channel: last.channel, delivered: last.seq, read: last.seq }))
       if (deliveries > 0) events.delivered(deliveries)

@@ -1,9 +1,9 @@
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { newId } from '../../apps/node/src/platform/random.ts'
-import { commandTypes, type MarksCommand } from '../../apps/node/src/state/commands.ts'
-import type { MarkRow } from '../../apps/node/src/state/mark-row.ts'
+import { commandTypes, type ReceiptsCommand } from '../../apps/node/src/state/commands.ts'
 import { operationText } from '../../apps/node/src/state/operations/codec.ts'
+import type { ReceiptRow } from '../../apps/node/src/state/receipt-row.ts'
 import { newSessionToken } from '../../apps/node/src/trust/tokens.ts'
 import { changeClusterDb } from '../../apps/node/test/node-process.ts'
 import { MessageIds } from '../driver/message-id.ts'
@@ -140,10 +140,10 @@ function addHistory(
       })
       apply(batch, from + Math.floor((done / count) * weeks * weekMs))
     }
-    const receiptsOf = (person: Person): MarksCommand => [
+    const receiptsOf = (person: Person): ReceiptsCommand => [
       commandTypes.marks,
       person.channels.map(
-        ({ no }): MarkRow => [no, numberOf(person), heads.get(no) ?? 0, heads.get(no) ?? 0],
+        ({ no }): ReceiptRow => [no, numberOf(person), heads.get(no) ?? 0, heads.get(no) ?? 0],
       ),
     ]
     apply(people.map((person) => JSON.stringify(receiptsOf(person))))

@@ -91,10 +91,10 @@ export class Queries {
   open(id: string, rollCall?: number): Promise<unknown> {
     const members = { id, maxMembers: limits.listRows }
     for (const end of this.#leave) end()
-    const marks = { channel: id, maxMembers: limits.listRows }
+    const receipts = { channel: id, maxMembers: limits.listRows }
     this.#leave = [
       this.subscribe('channels.membership', members),
-      this.subscribe('messages.marks', marks, undefined, receiptsDelayMs),
+      this.subscribe('messages.marks', receipts, undefined, receiptsDelayMs),
       this.#people.followAuthors(id),
     ]
     if (rollCall !== undefined)
@@ -108,7 +108,7 @@ export class Queries {
       )
     return Promise.all([
       this.query('channels.membership', members),
-      this.query('messages.marks', marks),
+      this.query('messages.marks', receipts),
       this.query('profiles.get', { authorsOf: id }),
     ])
   }

@@ -40,14 +40,14 @@ function drawPanel({ title, unit, points }: Curve): string {
     return { x: Math.round(x), y: Math.round(y) }
   }
   const placed = points.map((point) => ({ ...place(point), point }))
-  const marks = placed.map(({ x, y, point }) => {
+  const markers = placed.map(({ x, y, point }) => {
     const value = `<text x="${x}" y="${y - 8}" text-anchor="middle">${shortNumber(point.y)}</text>`
     const size = `<text x="${x}" y="${bottom + 16}" text-anchor="middle">${shortNumber(point.x)}</text>`
     return `<circle class="d" cx="${x}" cy="${y}" r="3"/>${value}${size}`
   })
   const axes = `<path class="a" d="M${panel.left - 16} ${panel.top}V${bottom}H${right + 8}"/>`
   const line = `<polyline class="l" points="${placed.map(({ x, y }) => `${x},${y}`).join(' ')}"/>`
-  return `<text class="t" x="${panel.left - 16}" y="18">${title}, ${unit}</text>${axes}${line}${marks.join('')}`
+  return `<text class="t" x="${panel.left - 16}" y="18">${title}, ${unit}</text>${axes}${line}${markers.join('')}`
 }
 
 /** The same curves as bars for a terminal. */

@@ -11,9 +11,9 @@ import {
   onChannels,
   onEntry,
   onLink,
-  onMarks,
   onOwnRead,
   onPending,
+  onReceipts,
   onTyping,
   setConversation,
   typingMs,
@@ -113,17 +113,17 @@ test('many unread messages are not counted to the end', () => {
 })
 
 test('marks never go back, and my own from another device count here', () => {
-  let state = onMarks(ready({ head: 9, unread: 5 }), {
+  let state = onReceipts(ready({ head: 9, unread: 5 }), {
     t: 'marks',
     channel: id,
     person: 'ana',
     delivered: 6,
     read: 5,
   })
-  state = onMarks(state, { t: 'marks', channel: id, person: 'ana', delivered: 5, read: 4 })
-  expect(state.marks.get(id)?.get('ana')).toEqual({ delivered: 6, read: 5 })
+  state = onReceipts(state, { t: 'marks', channel: id, person: 'ana', delivered: 5, read: 4 })
+  expect(state.receipts.get(id)?.get('ana')).toEqual({ delivered: 6, read: 5 })
   expect(unread(state)).toBe(5)
-  state = onMarks(state, { t: 'marks', channel: id, person: 'me', delivered: 9, read: 8 })
+  state = onReceipts(state, { t: 'marks', channel: id, person: 'me', delivered: 9, read: 8 })
   expect(unread(state)).toBe(1)
 })
 

@@ -14,7 +14,7 @@ import { mergeLast, withLast } from './channels/last-message.ts'
 import { discard, keep, type Sends, settle } from './outbox/sends.ts'
 
 type ReadyFrame = Extract<ServerFrame, { t: 'ready' }>
-type MarksFrame = Extract<ServerFrame, { t: 'marks' }>
+type ReceiptsFrame = Extract<ServerFrame, { t: 'marks' }>
 type ChannelFrame = Extract<ServerFrame, { t: 'channel' }>
 /** An operation that is queued at this site. */
 export type WaitingMessage = Extract<ServerFrame, { t: 'pending' }>
@@ -31,7 +31,7 @@ export interface Link {
   reason: { code: string; message: string } | null
 }
 
-interface Mark {
+interface Receipt {
   delivered: number
   read: number
 }
@@ -47,7 +47,7 @@ export interface LiveState {
   /** At an edge node: its line to the facility. */
   coreLink: CoreLinkState | null
   /** By channel, by person; only what came live, on top of what a query said. */
-  marks: ReadonlyMap<string, ReadonlyMap<string, Mark>>
+  receipts: ReadonlyMap<string, ReadonlyMap<string, Receipt>>
   /** By channel, by person: until when the sign counts, by this computer's clock. */
   typing: ReadonlyMap<string, ReadonlyMap<string, number>>
   /** Entries that were here and are no more, because the node was set back. */
@@ -65,7 +65,7 @@ export const initialState = (now: number, sends: Sends = new Map()): LiveState =
   sends,
   waiting: new Map(),
   coreLink: null,
-  marks: new Map(),
+  receipts: new Map(),
   typing: new Map(),
   lost: [],
   news: null,
@@ -260,8 +260,8 @@ export function onEntry(state: LiveState, entry: Entry): LiveState {
   }
 }
 
-export function onMarks(state: LiveState, frame: MarksFrame): LiveState {
-  const known = state.marks.get(frame.channel) ?? new Map<string, Mark>()
+export function onReceipts(state: LiveState, frame: ReceiptsFrame): LiveState {
+  const known = state.receipts.get(frame.channel) ?? new Map<string, Receipt>()
   const before = known.get(frame.person)
   const mark = {
     delivered: Math.max(before?.delivered ?? 0, frame.delivered),
@@ -271,7 +271,7 @@ export function onMarks(state: LiveState, frame: MarksFrame): LiveState {
   const isMine = frame.person === state.me?.id && channel !== undefined
   return {
     ...state,
-    marks: withKey(state.marks, frame.channel, withKey(known, frame.person, mark)),
+    receipts: withKey(state.receipts, frame.channel, withKey(known, frame.person, mark)),
     channels: isMine
       ? withKey(state.channels, frame.channel, {
           ...readUpTo(state, channel, frame.read),
@@ -286,7 +286,7 @@ export function onBranch(state: LiveState, undone: readonly Gap[]): LiveState {
   // It mostly has only restarted.
   if (undone.length === 0) return state
   const lost = [...state.lost, ...undone]
-  return { ...state, channels: new Map(), conversations: new Map(), marks: new Map(), lost, news: null }
+  return { ...state, channels: new Map(), conversations: new Map(), receipts: new Map(), lost, news: null }
 }
 
 /** Notes that this person has read up to `seq` here, before the node repeats it to the person's other devices. */

@@ -29,7 +29,7 @@ import {
 } from './channels/conversation.ts'
 import { preferencesOf } from './channels/preferences.ts'
 import { ReadAll } from './channels/read-all.ts'
-import { ReadMarks } from './channels/read-marks.ts'
+import { ReadReceipts } from './channels/read-receipts.ts'
 import {
   dropConversation,
   expireTyping,
@@ -42,8 +42,8 @@ import {
   onCoreLink,
   onEntry,
   onLink,
-  onMarks,
   onPending,
+  onReceipts,
   onTyping,
   setConversation,
   type WaitingMessage,
@@ -84,7 +84,7 @@ interface ChangeTold {
 export class Messaging {
   readonly uploads: Uploads
   readonly unsent: Unsent
-  readonly reading: ReadMarks
+  readonly reading: ReadReceipts
   readonly readAll: ReadAll
   /** The browser's stored copy of a conversation, which is shown until the node responds. */
   storedConversation: ((channel: string) => Conversation | undefined) | null = null
@@ -110,7 +110,7 @@ export class Messaging {
     this.#client = client
     const state = () => this.#state
     const update = (change: (state: LiveState) => LiveState) => this.#update(change)
-    this.reading = new ReadMarks(client, state, update)
+    this.reading = new ReadReceipts(client, state, update)
     this.readAll = new ReadAll({ client, reading: this.reading, state, update, storage: browserItems })
     this.unsent = unsent
     this.#state = initialState(Date.now(), unsent.sends)
@@ -137,7 +137,7 @@ export class Messaging {
     this.#endings = [
       () => clearInterval(ticker),
       client.on('entry', (entry) => this.#update((state) => onEntry(state, entry))),
-      client.on('marks', (frame) => this.#update((state) => onMarks(state, frame))),
+      client.on('marks', (frame) => this.#update((state) => onReceipts(state, frame))),
       client.on('channel', (frame) => this.#update((state) => onChannel(state, frame, nodeNow()))),
       client.on('groups', () => this.#update((state) => ({ ...state, me: client.person }))),
       client.on('typing', (frame) => this.#update((state) => onTyping(state, frame, Date.now()))),

@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest'
 import { initialState, onChannels, onEntry } from '../live-state.ts'
 import { allUnread } from './preferences.ts'
 import { ReadAll } from './read-all.ts'
-import { ReadMarks } from './read-marks.ts'
+import { ReadReceipts } from './read-receipts.ts'
 
 const unread = (id: string, more = {}) => ({ id, head: 5, read: 0, floor: 1, unread: 5, ...more })
 
@@ -20,7 +20,7 @@ function setUp(channels, { urgent = [], stored = new Map(), link = 'live' } = {}
   }
   const readAll = new ReadAll({
     client,
-    reading: new ReadMarks(client, () => state, update),
+    reading: new ReadReceipts(client, () => state, update),
     state: () => state,
     update,
     storage: { read: (key) => stored.get(key) ?? null, write: (key, value) => stored.set(key, value) },

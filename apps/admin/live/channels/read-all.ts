@@ -3,7 +3,7 @@
  *
  * 1. A request records each channel's head and unread threads, so it never covers a later message.
  * 2. The badges disappear at once. The read receipts do not move yet, because they would end unseen urgent messages.
- * 3. While connected, one channel at a time goes through `ReadMarks.markSkipped`, which stops before such a message. That
+ * 3. While connected, one channel at a time goes through `ReadReceipts.markSkipped`, which stops before such a message. That
  *    channel gets its badge back.
  * 4. The request stays in the browser's storage until it is done, so it survives an outage and a reload.
  */
@@ -13,7 +13,7 @@ import { type PreferenceChange, withChange } from '@holdfast/api/contract/prefer
 import { type Items, readJson } from '../../lib/storage/items.ts'
 import { type LiveState, lastRead } from '../live-state.ts'
 import { preferencesOf } from './preferences.ts'
-import type { ReadMarks } from './read-marks.ts'
+import type { ReadReceipts } from './read-receipts.ts'
 
 /** The unread parts of a channel at the time of the request. */
 interface Target {
@@ -25,7 +25,7 @@ interface Target {
 
 interface ReadAllOptions {
   client: Pick<Client, 'perform' | 'channels' | 'state'>
-  reading: Pick<ReadMarks, 'markSkipped'>
+  reading: Pick<ReadReceipts, 'markSkipped'>
   state: () => LiveState
   update: (change: (state: LiveState) => LiveState) => void
   storage: Items

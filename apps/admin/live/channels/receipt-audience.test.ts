@@ -8,11 +8,11 @@ import { type Session, SessionContext } from '../../session/use-session.ts'
 import type { Messaging } from '../messaging.ts'
 import { MessagingContext } from '../use-messaging.tsx'
 import { detailInput } from './member-pages.ts'
-import { countsOf, type MemberMark, type Receipts, receipts, receiptText } from './receipts.ts'
-import { marksInput, useMarks } from './use-members.ts'
+import { countsOf, type MemberReceipt, type Receipts, receipts, receiptText } from './receipts.ts'
+import { receiptsInput, useReceipts } from './use-members.ts'
 
 const textOf = (lists: Receipts) => receiptText(countsOf(lists))
-const Receipt = () => textOf(receipts(useMarks('c') as MemberMark[], { seq: 1, from: 'me', at: 100 }))
+const Receipt = () => textOf(receipts(useReceipts('c') as MemberReceipt[], { seq: 1, from: 'me', at: 100 }))
 
 test('regression: receipts count neither programs nor later joiners', () => {
   const client = new QueryClient()
@@ -24,10 +24,10 @@ test('regression: receipts count neither programs nor later joiners', () => {
   ].map((member) => ({ joinedAt: 1, delivered: 0, read: 0, ...member }))
   client.setQueryData(trpc.channels.membership.queryKey(detailInput('c')), { members } as ChannelDetail)
   client.setQueryData(
-    trpc.messages.marks.queryKey(marksInput('c')),
+    trpc.messages.marks.queryKey(receiptsInput('c')),
     members.map((each) => ({ ...each, person: each.id, name: '' })),
   )
-  const value = { state: { marks: new Map() } } as unknown as Messaging
+  const value = { state: { receipts: new Map() } } as unknown as Messaging
   const receipt = createElement(MessagingContext, { value }, createElement(Receipt))
   const page = createElement(SessionContext, { value: { personId: 'me' } as Session }, receipt)
   expect(renderToString(createElement(QueryClientProvider, { client }, page))).toBe('Read by 1 of 2')

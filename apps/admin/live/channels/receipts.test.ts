@@ -23,9 +23,9 @@ test('says it in one line', () => {
 })
 
 test('regression: a later joiner does not change the receipt', () => {
-  const marks = [
+  const receiptRows = [
     { ...mark('a', 1, 1), joinedAt: 100 },
     { ...mark('b', 0, 0), joinedAt: 101 },
   ]
-  expect(textOf(receipts(marks, sent(1)))).toBe('Read')
+  expect(textOf(receipts(receiptRows, sent(1)))).toBe('Read')
 })

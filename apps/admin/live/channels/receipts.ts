@@ -3,7 +3,7 @@ import type { ReceiptState } from '@holdfast/api/contract/messages'
 import { t } from '@lingui/core/macro'
 
 /** Who has received and who has read an entry, from the members' high-water marks. */
-export interface MemberMark {
+export interface MemberReceipt {
   person: string
   name: string
   delivered: number
@@ -12,22 +12,22 @@ export interface MemberMark {
 }
 
 /** `paged`: the channel is large, so the node counts and lists its receipts. */
-export type ChannelMarks = readonly MemberMark[] | 'paged'
+export type ChannelReceipts = readonly MemberReceipt[] | 'paged'
 
 /** The people who were members when the message was sent, except the sender. */
 export interface Receipts {
-  read: MemberMark[]
+  read: MemberReceipt[]
   /** Received it on a device, but did not read it. */
-  delivered: MemberMark[]
+  delivered: MemberReceipt[]
   /** Has it on no device yet. */
-  waiting: MemberMark[]
+  waiting: MemberReceipt[]
 }
 
 export function receipts(
-  marks: readonly MemberMark[],
+  receiptRows: readonly MemberReceipt[],
   { seq, from, at }: Pick<Entry, 'seq' | 'from' | 'at'>,
 ): Receipts {
-  const others = marks.filter(({ person, joinedAt = 0 }) => person !== from && joinedAt <= at)
+  const others = receiptRows.filter(({ person, joinedAt = 0 }) => person !== from && joinedAt <= at)
   return {
     read: others.filter((mark) => mark.read >= seq),
     delivered: others.filter((mark) => mark.read < seq && mark.delivered >= seq),

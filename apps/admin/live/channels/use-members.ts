@@ -5,10 +5,10 @@ import { useMemo } from 'react'
 import { trpc } from '../../lib/api.ts'
 import { useLive } from '../use-messaging.tsx'
 import { detailInput, isPaged } from './member-pages.ts'
-import type { ChannelMarks, MemberMark } from './receipts.ts'
+import type { ChannelReceipts, MemberReceipt } from './receipts.ts'
 
 /** The receipts of the user's own messages arrive as frames. Those of others' urgent messages can wait. */
-const marksDelayMs = 30_000
+const receiptsDelayMs = 30_000
 
 /** A channel's details and members. */
 export function useMembers(channel: string) {
@@ -16,16 +16,18 @@ export function useMembers(channel: string) {
   return { detail: data, error, refetch }
 }
 
-export const marksInput = (channel: string) => ({ channel, maxMembers: limits.listRows })
+export const receiptsInput = (channel: string) => ({ channel, maxMembers: limits.listRows })
 
 /** How far each member of a channel has received and read. */
-export function useMarks(channel: string): ChannelMarks {
+export function useReceipts(channel: string): ChannelReceipts {
   const { detail } = useMembers(channel)
-  const query = trpc.messages.marks.queryOptions(marksInput(channel), { meta: { delayMs: marksDelayMs } })
+  const query = trpc.messages.marks.queryOptions(receiptsInput(channel), {
+    meta: { delayMs: receiptsDelayMs },
+  })
   const stored = useQuery(query).data
-  const live = useLive((state) => state.marks.get(channel))
+  const live = useLive((state) => state.receipts.get(channel))
   const members = stored && detail?.members
-  const marks = useMemo((): MemberMark[] => {
+  const receipts = useMemo((): MemberReceipt[] => {
     const byPerson = new Map(stored?.map((mark) => [mark.person, mark]))
     return (members ?? [])
       .filter(({ isProgram }) => !isProgram)
@@ -37,5 +39,5 @@ export function useMarks(channel: string): ChannelMarks {
         read: Math.max(byPerson.get(id)?.read ?? 0, live?.get(id)?.read ?? 0),
       }))
   }, [members, stored, live])
-  return detail && isPaged(detail) ? 'paged' : marks
+  return detail && isPaged(detail) ? 'paged' : receipts
 }

@@ -92,11 +92,11 @@ export function spoken(conversation: Conversation, random: Random): Line[] {
   return conversation.map((text) => {
     const parts = linePattern.exec(text)
     if (parts === null) throw new Error(`This line has no speaker: ${text}`)
-    const [, speaker = '', answers, marks = '', words = ''] = parts
+    const [, speaker = '', answers, receipts = '', words = ''] = parts
     return {
       speaker,
       text: words.replaceAll(/\{(\w+)\}/g, (_, name: string) => fill(name)),
-      priority: priorities[marks.length] ?? 'normal',
+      priority: priorities[receipts.length] ?? 'normal',
       answersLineBefore: answers === '>',
     }
   })

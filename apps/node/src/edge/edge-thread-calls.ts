@@ -1,7 +1,7 @@
 import type { DirectPayload } from '../state/apply/channels.ts'
-import type { MovedMark } from '../state/effects.ts'
-import type { MarkRow } from '../state/mark-row.ts'
+import type { MovedReceipt } from '../state/effects.ts'
 import type { Operation } from '../state/operations/codec.ts'
+import type { ReceiptRow } from '../state/receipt-row.ts'
 import type { Place, SessionProof, StateFrame } from './link/protocol.ts'
 import type { Batch, Kept, NewEntry, QueuedCount, QueuedWrite, Signed, Skipped } from './outbox/outbox.ts'
 import type { Followed } from './replica/replica.ts'
@@ -54,9 +54,9 @@ export type EdgeThreadCalls = SessionCalls & {
   /** By the id of a courier's file. */
   carry: { question: string; answer: null }
   wasCarried: { question: string; answer: boolean }
-  move: { question: MarkRow[]; answer: MovedMark[] }
+  move: { question: ReceiptRow[]; answer: MovedReceipt[] }
   signedOut: { question: null; answer: string[] }
   toEnd: { question: number[]; answer: string[] }
   hasEnded: { question: string; answer: null }
-  takeMoved: { question: { isKept: boolean }; answer: MarkRow[] }
+  takeMoved: { question: { isKept: boolean }; answer: ReceiptRow[] }
 }

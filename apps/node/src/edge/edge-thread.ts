@@ -134,9 +134,9 @@ answerCalls<EdgeThreadCalls>({
       return null
     },
     wasCarried: (fileId) => outbox.wasCarried(fileId),
-    move: (marks) => {
-      outbox.moved(marks)
-      return state.move(marks)
+    move: (receipts) => {
+      outbox.moved(receipts)
+      return state.move(receipts)
     },
     signedOut: () => outbox.signedOut(),
     toEnd: (putOff) => outbox.toEnd(putOff),
@@ -144,7 +144,7 @@ answerCalls<EdgeThreadCalls>({
       outbox.hasEnded(tokenHash)
       return null
     },
-    takeMoved: ({ isKept }) => state.marksOf(outbox.takeMoved(isKept)),
+    takeMoved: ({ isKept }) => state.receiptsOf(outbox.takeMoved(isKept)),
   },
   close: () => {
     stateDb.close()

@@ -1,7 +1,7 @@
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import type { ChannelViews } from '../services/messaging/channels/channel-views.ts'
 import type { Directory } from '../state/directory.ts'
-import type { MovedMark } from '../state/effects.ts'
+import type { MovedReceipt } from '../state/effects.ts'
 import type { FanOut } from './fan-out.ts'
 import type { Replies } from './replies.ts'
 
@@ -51,7 +51,7 @@ export function tellMembership(
  */
 export function tellReceipt(
   { directory, fanOut, replies }: Audience,
-  { channelNo, personNo, delivered, read, authors }: MovedMark,
+  { channelNo, personNo, delivered, read, authors }: MovedReceipt,
 ): void {
   const channel = directory.channelsByNo.get(channelNo)
   const person = directory.peopleByNo.get(personNo)

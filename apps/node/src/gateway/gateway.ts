@@ -109,7 +109,7 @@ export class Gateway implements Part {
         for (const entries of all) this.fanOut.entries(entries)
       },
       marks: (all) => {
-        for (const { marks } of all) for (const mark of marks) tellReceipt(audience, mark)
+        for (const { marks: receipts } of all) for (const mark of receipts) tellReceipt(audience, mark)
       },
       ...queuedEntryListeners(audience),
       // Entries and acknowledgements leave together.

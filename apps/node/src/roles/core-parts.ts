@@ -94,7 +94,7 @@ export function coreParts(
     presencePart(shared),
     profilesPart(shared),
     shared.liveQueries,
-    shared.marks,
+    shared.receipts,
     accessPart(shared),
     localPart(core, coreCourier(core, edges)),
     signInPart(shared),

@@ -164,7 +164,7 @@ export async function edge(
     presencePart(shared),
     profilesPart(shared),
     shared.liveQueries,
-    shared.marks,
+    shared.receipts,
     new NodeRestart(shared, service),
     nodeSecurityPart(shared, () => nodeNetwork(shared, urls())),
     accessPart(shared),

@@ -63,7 +63,7 @@ export function worker({ host, config, restart }: NodeRoleOptions, link: WebSock
   parts.use([
     has('messaging') && indexPart(core),
     has('messaging') && core.disk,
-    has('messaging') && shared.marks,
+    has('messaging') && shared.receipts,
     accessPart(shared),
     shared.use,
     presencePart(shared),

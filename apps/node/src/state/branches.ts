@@ -132,7 +132,7 @@ function lastCommon(db: Database.Database, from: string): number | null {
   if (run === null) return null
   for (const [i, distance] of ancestors.entries()) {
     const ancestor = byNumber(db, run.no - distance)
-    if (ancestor === undefined || markOf(ancestor.id) !== run.marks[i]) continue
+    if (ancestor === undefined || markOf(ancestor.id) !== run.markers[i]) continue
     // The histories forked during the ancestor. The next timeline's start is shared only if the unknown run did not begin before it,
     // because that run may belong to a copy of this node that forked earlier.
     const next = distance === 1 ? byNumber(db, ancestor.no + 1) : undefined
@@ -159,18 +159,18 @@ const entriesOf = (db: Database.Database): number =>
 /** rNUMBER.ENTRIES.RANDOM.MARKER.MARKER…, with numbers in base 36: at most `limits.branchLength` characters. */
 function runName(db: Database.Database, random: string): string {
   const no = newest(db).no + 1
-  const marks = ancestors.flatMap((distance) => {
+  const markers = ancestors.flatMap((distance) => {
     const ancestor = byNumber(db, no - distance)
     return ancestor === undefined ? [] : [markOf(ancestor.id)]
   })
-  return [`r${no.toString(36)}`, entriesOf(db).toString(36), random, ...marks].join('.')
+  return [`r${no.toString(36)}`, entriesOf(db).toString(36), random, ...markers].join('.')
 }
 
-function parseRun(id: string): { no: number; entries: number; marks: string[] } | null {
-  const [first = '', entries = '', , ...marks] = id.split('.')
+function parseRun(id: string): { no: number; entries: number; markers: string[] } | null {
+  const [first = '', entries = '', , ...markers] = id.split('.')
   const no = first.startsWith('r') ? Number.parseInt(first.slice(1), 36) : Number.NaN
   const stored = Number.parseInt(entries, 36)
-  return Number.isSafeInteger(no) && Number.isSafeInteger(stored) ? { no, entries: stored, marks } : null
+  return Number.isSafeInteger(no) && Number.isSafeInteger(stored) ? { no, entries: stored, markers } : null
 }
 
 const markOf = (id: string): string => createHash('sha256').update(id).digest('base64url').slice(0, 4)

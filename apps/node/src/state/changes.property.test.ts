@@ -127,10 +127,10 @@ test('no row that leaves home changes without its note at the index of the batch
       }
       // An outgoing webhook's start position is stored as a receipt. Only the core needs it.
       const { peopleByNo } = machine.machine.directory
-      const marks = rowsIn(machine, 'mark').filter(
+      const receipts = rowsIn(machine, 'mark').filter(
         (row) => row.read !== 0 || peopleByNo.get(Number(row.personNo))?.kind !== 'service',
       )
-      expect(marks.filter((row) => Number(row.index) === 0)).toEqual([])
+      expect(receipts.filter((row) => Number(row.index) === 0)).toEqual([])
     }),
     { numRuns: cases(60) },
   )

@@ -377,7 +377,7 @@ const message = fc.oneof(
 )
 const edit = orThroughEdge(fc.tuple(fc.constant(1), channelNo, personNo, clientId, seq, body))
 const remove = orThroughEdge(fc.tuple(fc.constant(2), channelNo, personNo, clientId, seq))
-const marks = fc.tuple(fc.constant(3), fc.array(fc.tuple(channelNo, personNo, seq, seq), { maxLength: 4 }))
+const receipts = fc.tuple(fc.constant(3), fc.array(fc.tuple(channelNo, personNo, seq, seq), { maxLength: 4 }))
 const seen = fc.tuple(
   fc.constant(5),
   fc.array(fc.tuple(personId, fc.nat()), { maxLength: 2 }),
@@ -394,7 +394,7 @@ const plainCommands: Record<Exclude<keyof typeof commandTypes, 'control'>, fc.Ar
   message,
   edit,
   delete: remove,
-  marks,
+  marks: receipts,
   seen,
 }
 /** Each kind of command by itself, under its type's or its own name. */
@@ -419,7 +419,7 @@ export const sensibleCommand: fc.Arbitrary<unknown> = fc.oneof(
   { weight: 8, arbitrary: message },
   { weight: 2, arbitrary: edit },
   { weight: 2, arbitrary: remove },
-  { weight: 1, arbitrary: marks },
+  { weight: 1, arbitrary: receipts },
   { weight: 1, arbitrary: seen },
   { weight: 5, arbitrary: controlOf(founding) },
   { weight: 8, arbitrary: controlOf(controlNames.filter((each) => !apart.has(each))) },
@@ -438,7 +438,7 @@ export const brokenCommand: fc.Arbitrary<unknown> = fc.oneof(
   controlOf(controlNames).chain(([type, each, by, payload]) =>
     fc.tuple(fc.constant(type), fc.constant(each), fc.constant(by), damaged(payload)),
   ),
-  fc.oneof(message, edit, remove, marks, seen).chain((command) => damaged(command)),
+  fc.oneof(message, edit, remove, receipts, seen).chain((command) => damaged(command)),
 )
 
 /** The value with one of its fields replaced by something else or gone. */

@@ -5,7 +5,7 @@
 
 import type { Caller } from '@holdfast/api/contract/calls'
 import type { OperationName, QueuedTarget } from '@holdfast/api/contract/operations'
-import type { MarkRow } from './mark-row.ts'
+import type { ReceiptRow } from './receipt-row.ts'
 
 /** Who asks, as the audit log shows it. */
 export interface Actor {
@@ -87,12 +87,12 @@ export type GenericCommand = [
   },
 ]
 export type OperationCommand = MessageCommand | EditCommand | DeleteCommand | GenericCommand
-export type MarksCommand = [type: 3, marks: MarkRow[]]
+export type ReceiptsCommand = [type: 3, receipts: ReceiptRow[]]
 /** `name` is the key of a handler in state/handlers.ts. */
 export type ControlCommand = [type: 4, name: string, actor: Actor, payload: unknown]
 /** Last signs of life: [person id or device id, ms since 1970]. */
 export type SeenCommand = [type: 5, people: [string, number][], devices: [string, number][]]
-export type Command = OperationCommand | MarksCommand | ControlCommand | SeenCommand
+export type Command = OperationCommand | ReceiptsCommand | ControlCommand | SeenCommand
 
 /** One unit of the log; `c` is applied in one transaction. */
 export interface Batch {

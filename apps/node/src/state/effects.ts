@@ -8,7 +8,7 @@ export type Effect =
   | EntriesEffect
   /** Rows that memory must reload. With `members`, only the membership of these people in a channel or group has changed. */
   | { e: 'changed'; kind: RecordKind; id: string; members?: readonly string[] }
-  | { e: 'marks'; marks: MovedMark[] }
+  | { e: 'marks'; marks: MovedReceipt[] }
   | { e: 'audit'; seq: number; event: string; hash: Uint8Array }
   /** Ids of files that are known now, and of those that are no more. */
   | { e: 'files'; added: string[]; removed: string[] }
@@ -75,7 +75,7 @@ export type RecordKind =
   /** A message has gained or lost files; the id is its key. */
   | 'file_use'
 
-export interface MovedMark {
+export interface MovedReceipt {
   channelNo: number
   personNo: number
   delivered: number

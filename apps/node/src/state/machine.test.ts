@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { commandTypes } from './commands.ts'
 import { auditFault, idOf, ownerId, rowsOf, TestMachine } from './machine-fixture.ts'
 
-const { message, remove, control, seen, marks } = { ...commandTypes, remove: commandTypes.delete }
+const { message, remove, control, seen, marks: receipts } = { ...commandTypes, remove: commandTypes.delete }
 const text = (no: number, id: string, body = 'hello') => [message, no, 1, id, body, 0, null]
 
 test('regression: a payload that is not what it should be is refused and does not fail its batch', () => {
@@ -18,7 +18,7 @@ test('regression: a payload that is not what it should be is refused and does no
       { id: 'c', kind: 'group', name: 'x', topic: null, members: [], groups: [] },
     ],
     [control, 'person.add', null, {}],
-    [marks, 'what'],
+    [receipts, 'what'],
     [message, 1, 1, 'b', 5, 0, null],
     text(1, 'c'),
   ])

@@ -5,7 +5,7 @@ import type { NodeText } from '@holdfast/api/contract/node-text'
 import type { Row } from '@holdfast/db'
 import Database from 'better-sqlite3'
 import { latestTime } from './agreed-time.ts'
-import { applyMarks } from './apply/messages.ts'
+import { applyReceipts } from './apply/messages.ts'
 import { applyOperation } from './apply/operations.ts'
 import { applySeen } from './apply/presence.ts'
 import { SourceGuard } from './apply/source-guard.ts'
@@ -242,7 +242,7 @@ export class StateMachine {
     try {
       switch (command[0]) {
         case commandTypes.marks:
-          applyMarks(this.applying, command)
+          applyReceipts(this.applying, command)
           return { value: null }
         case commandTypes.seen:
           applySeen(this.applying, command)

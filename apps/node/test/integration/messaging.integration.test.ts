@@ -327,8 +327,8 @@ describe('marks, typing, presence', () => {
     expect(await a.next('marks', ofBen)).toMatchObject({ channel, delivered: 3, read: 2 })
     b.send({ t: 'mark', channel, read: 1 }, { t: 'mark', channel, read: 999 })
     expect(await a.next('marks', ofBen)).toMatchObject({ delivered: 3, read: 3 })
-    const marks = await anna.api.messages.marks.query({ channel })
-    expect(marks.find((mark) => mark.person === ben.id)).toMatchObject({ delivered: 3, read: 3 })
+    const receipts = await anna.api.messages.marks.query({ channel })
+    expect(receipts.find((mark) => mark.person === ben.id)).toMatchObject({ delivered: 3, read: 3 })
     const again = await node.raw()
     const { channels } = await again.authenticate(ben.token)
     expect(channels.find((each) => each.id === channel)).toMatchObject({ delivered: 3, read: 3 })
@@ -361,8 +361,8 @@ describe('marks, typing, presence', () => {
     await a.next('marks', readOf(anna.id, 2))
     // Ben has not read Anna's messages, so sending one does not mark them as read.
     await b.say(channel, '3')
-    const marks = await ben.api.messages.marks.query({ channel })
-    expect(marks.find((mark) => mark.person === ben.id)?.read).toBe(0)
+    const receipts = await ben.api.messages.marks.query({ channel })
+    expect(receipts.find((mark) => mark.person === ben.id)?.read).toBe(0)
     b.send({ t: 'mark', channel, read: 3 })
     await b.say(channel, '4')
     await a.next('marks', readOf(ben.id, 4))
@@ -388,7 +388,10 @@ describe('marks, typing, presence', () => {
     await b.say(channel, 'my own words')
     expect(await unreadOf(ben)).toBe(3)
     b.send({ t: 'mark', channel, read: 2 })
-    await a.next('marks', (marks) => marks.channel === channel && marks.person === ben.id && marks.read === 2)
+    await a.next(
+      'marks',
+      (receipts) => receipts.channel === channel && receipts.person === ben.id && receipts.read === 2,
+    )
     expect(await unreadOf(ben)).toBe(1)
     // Beyond the bound, the count says only that there are many.
     for (let i = 0; i < limits.unreadMessages + 1; i++) await a.say(channel, `more ${i}`)

@@ -136,8 +136,8 @@ test('it enrols its device, talks with others, and goes on after a crash of the 
   expect(ada.shown.map(({ t, seq }) => `${t} ${seq}`)).toEqual(numbers(1, 320).map((seq) => `entry ${seq}`))
   expect(ada.shown.slice(-200).map(({ body }) => body)).toEqual(entries.map(({ body }) => body))
   await eventually('its marks have arrived', async () => {
-    const marks = await owner.api.messages.marks.query({ channel })
-    return marks.find(({ name }) => name === 'ada')?.delivered === 320
+    const receipts = await owner.api.messages.marks.query({ channel })
+    return receipts.find(({ name }) => name === 'ada')?.delivered === 320
   })
 
   await owner.api.people.endSessions.mutate({ id: person.id })

@@ -21,11 +21,11 @@ import type { Gap } from './entry-feed.ts'
 import { closedByProgram, entryStream } from './entry-stream.ts'
 import { ConnectionStoppedError, errorOf } from './errors.ts'
 import { Inbox } from './inbox.ts'
-import { Marks } from './marks.ts'
 import { createMessageIds } from './message-id.ts'
 import { type Acknowledgement, type NewOperation, Outbox, type Submission } from './outbox.ts'
 import { messageFrame } from './outgoing.ts'
 import { type MessageRef, targetFields } from './queued.ts'
+import { Receipts } from './receipts.ts'
 import { type HistoryPage, type HistoryRange, Requests } from './requests.ts'
 import { Sender } from './sender.ts'
 import { Signatures } from './signed.ts'
@@ -48,7 +48,7 @@ export class Client {
   readonly #events = new ClientEmitter()
   readonly #outbox: Outbox
   readonly #requests = new Requests()
-  readonly #marks: Marks
+  readonly #receipts: Receipts
   readonly #inbox: Inbox
   readonly #nextId = createMessageIds()
   readonly #sender: Sender
@@ -66,13 +66,13 @@ export class Client {
     const outbox = new Outbox({ maxEntries: options.outboxEntries })
     const isOpen = () => this.#authenticated
     const write = (frame: ClientFrame) => this.#connection.write(frame)
-    const marks = new Marks({ isOpen, write })
+    const receipts = new Receipts({ isOpen, write })
     this.#outbox = outbox
-    this.#marks = marks
+    this.#receipts = receipts
     this.#inbox = new Inbox(options, {
       events: this.#events,
       requests: this.#requests,
-      marks,
+      receipts,
       outbox,
       write,
       synced: () => this.#connection.synced(),
@@ -226,12 +226,12 @@ export class Client {
 
   /** Notes that the person has read up to `seq`. Sent soon, together with other marks. */
   markRead(channel: string, seq: number): void {
-    this.#marks.note(channel, { read: seq })
+    this.#receipts.note(channel, { read: seq })
   }
 
   /** Notes that entries up to `seq` have arrived here. Needed only with `markDelivered: false`. */
   markDelivered(channel: string, seq: number): void {
-    this.#marks.note(channel, { delivered: seq })
+    this.#receipts.note(channel, { delivered: seq })
   }
 
   /** A page of a channel's history: the newest below `before`, or the oldest above `after`. */
@@ -262,7 +262,7 @@ export class Client {
 
   /** Ends the connection. What is not acknowledged is refused to its sender with ConnectionStoppedError. */
   close(): void {
-    this.#marks.flush()
+    this.#receipts.flush()
     this.#connection.stop(closedByProgram())
   }
 
@@ -287,7 +287,7 @@ export class Client {
     if (this.#watch.presence) this.#connection.write(this.#watch)
     if (this.#presence !== 'online') this.#connection.write({ t: 'presence', state: this.#presence })
     for (const request of this.#requests.frames()) this.#connection.write(request)
-    this.#marks.flush()
+    this.#receipts.flush()
     this.#sender.pump.begin()
   }
 
@@ -389,7 +389,7 @@ export class Client {
 
   #stop(error: ConnectionStoppedError): void {
     this.#stopped = error
-    this.#marks.stop()
+    this.#receipts.stop()
     this.#liveWaiters.reject(error)
     this.#inbox.feed.stop()
     this.#requests.fail(error)

@@ -4,15 +4,15 @@ import type { ClientEmitter } from './client-emitter.ts'
 import type { ClientOptions } from './client-options.ts'
 import type { ReadyFrame } from './connection.ts'
 import { EntryFeed, type Gap } from './entry-feed.ts'
-import type { Marks } from './marks.ts'
 import type { Outbox } from './outbox.ts'
 import { type BranchOf, Places } from './places.ts'
+import type { Receipts } from './receipts.ts'
 import type { Requests } from './requests.ts'
 import { syncFrames } from './sync-frames.ts'
 
 interface Parts {
   events: ClientEmitter
-  marks: Marks
+  receipts: Receipts
   outbox: Pick<Outbox, 'goBack'>
   requests: Pick<Requests, 'nextId'>
   write: (frame: ClientFrame) => void
@@ -70,7 +70,7 @@ export class Inbox {
       this.#feed.unfollow(id, { resume: true })
       this.#parts.events.publish('channel', { t: 'channel', change: 'removed', channel: { id } })
     }
-    this.#parts.marks.reconcile(frame.channels)
+    this.#parts.receipts.reconcile(frame.channels)
     this.sync()
   }
 
@@ -112,7 +112,7 @@ export class Inbox {
       return
     }
     this.#channels.goBack()
-    this.#parts.marks.goBack(shared)
+    this.#parts.receipts.goBack(shared)
     this.#parts.outbox.goBack(shared)
     const gone = this.#feed.goBack(shared, undone)
     this.#undone.push(...gone)
@@ -137,7 +137,7 @@ export class Inbox {
     if (this.#options.markDelivered === false) return pending
     const { past } = this.#places
     const mark = (): undefined => {
-      if (past === this.#places.past) this.#parts.marks.note(entry.channel, { delivered: entry.seq })
+      if (past === this.#places.past) this.#parts.receipts.note(entry.channel, { delivered: entry.seq })
     }
     return pending ? pending.then(mark) : mark()
   }
@@ -145,7 +145,7 @@ export class Inbox {
   #removed(id: string): void {
     this.#channels.remove(id)
     this.#feed.unfollow(id)
-    this.#parts.marks.forget(id)
+    this.#parts.receipts.forget(id)
     this.#parts.events.publish('channel', { t: 'channel', change: 'removed', channel: { id } })
   }
 }

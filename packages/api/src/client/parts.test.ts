@@ -8,9 +8,9 @@ import { Backoff } from './backoff.ts'
 import { connectionEvents, connectionStates, transitions } from './connection-state.ts'
 import { packFrames } from './frame-writer.ts'
 import { parseMessage } from './incoming.ts'
-import { Marks } from './marks.ts'
 import { createMessageIds } from './message-id.ts'
 import { bodyFault, isClientId } from './outgoing.ts'
+import { Receipts } from './receipts.ts'
 import { clientUrl, nodeOrigin } from './urls.ts'
 
 describe('message ids', () => {
@@ -138,19 +138,19 @@ describe('what comes from a node', () => {
 
 test('marks are sent as the newest only, and once', () => {
   const written: ClientFrame[] = []
-  const marks = new Marks({ isOpen: () => true, write: (frame) => written.push(frame) })
+  const receipts = new Receipts({ isOpen: () => true, write: (frame) => written.push(frame) })
   const sent = () => {
-    marks.flush()
+    receipts.flush()
     return written.splice(0)
   }
-  marks.note('a', { delivered: 3 })
-  marks.note('a', { delivered: 5 })
-  marks.note('a', { read: 4 })
+  receipts.note('a', { delivered: 3 })
+  receipts.note('a', { delivered: 5 })
+  receipts.note('a', { read: 4 })
   expect(sent()).toEqual([{ t: 'mark', channel: 'a', delivered: 5, read: 4 }])
-  marks.note('a', { delivered: 5 })
+  receipts.note('a', { delivered: 5 })
   expect(sent()).toEqual([])
   // The connection broke before the node had taken them in.
-  marks.reconcile([{ id: 'a', delivered: 2, read: 0 }])
+  receipts.reconcile([{ id: 'a', delivered: 2, read: 0 }])
   expect(sent()).toEqual([{ t: 'mark', channel: 'a', delivered: 5, read: 4 }])
 })
 

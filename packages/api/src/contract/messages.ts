@@ -98,11 +98,11 @@ export type MessagesMentions = z.infer<typeof messagesMentions>
 
 export const channelInput = z.object({ channel: reference })
 
-export const marksQuery = channelInput.extend({
+export const channelReceiptsQuery = channelInput.extend({
   /** If the channel has more members, the list is empty. */
   maxMembers: z.int().min(1).optional(),
 })
-export type MarksQuery = z.infer<typeof marksQuery>
+export type ChannelReceiptsQuery = z.infer<typeof channelReceiptsQuery>
 
 export const messageSent = z.object({ channel: idSchema, id: clientIdSchema })
 
@@ -246,7 +246,7 @@ export interface MessagesApi {
   /** The caller's stored message with this client ID; null: there is none. */
   sent(value: z.infer<typeof messageSent>, caller: Caller): Promise<{ seq: number; at: number } | null>
   marks(
-    value: MarksQuery,
+    value: ChannelReceiptsQuery,
     caller: Caller,
   ): Promise<{ person: string; name: string; delivered: number; read: number }[]>
   receipts(query: ReceiptsQuery, caller: Caller): Promise<Page<MemberReceipt>>

@@ -1,5 +1,5 @@
 import {
-  marksQuery,
+  channelReceiptsQuery,
   messagePin,
   messagePost,
   messageSent,
@@ -31,7 +31,7 @@ export const messages = router({
     .input(messagesMentions)
     .query(({ ctx, input }) => ctx.services.messages.mentions(input, ctx.caller)),
   marks: procedure
-    .input(marksQuery)
+    .input(channelReceiptsQuery)
     .query(({ ctx, input }) => ctx.services.messages.marks(input, ctx.caller)),
   /** A page of the members' delivery and read receipts, ordered by display name. */
   receipts: procedure

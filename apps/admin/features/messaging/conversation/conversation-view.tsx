@@ -12,7 +12,7 @@ import { failureOf } from '../../../lib/errors.ts'
 import { ChannelMark, channelTitle, stateWords } from '../../../live/channels/channel-looks.tsx'
 import { hasRow } from '../../../live/channels/conversation.ts'
 import { unreadLineOf } from '../../../live/channels/preferences.ts'
-import { useMarks, useMembers } from '../../../live/channels/use-members.ts'
+import { useMembers, useReceipts } from '../../../live/channels/use-members.ts'
 import { useUnreadMark } from '../../../live/channels/use-preferences.ts'
 import { lastRead, noneWaiting } from '../../../live/live-state.ts'
 import { noSends } from '../../../live/outbox/sends.ts'
@@ -56,7 +56,7 @@ export const ConversationView = memo(function ConversationView(props: Conversati
   const presence = usePeerPresence(channel.peer?.id)
   const authorOf = useAuthorOf()
   const { detail } = useMembers(id)
-  const marks = useMarks(id)
+  const receipts = useReceipts(id)
   const isSuspended = usePerson(channel.peer?.id)?.status === 'suspended'
   useAuthors(id)
   const [failure, setFailure] = useState<unknown>(null)
@@ -248,7 +248,7 @@ export const ConversationView = memo(function ConversationView(props: Conversati
           waiting={waiting}
           me={me}
           authorOf={authorOf}
-          marks={marks}
+          receipts={receipts}
           unreadAfter={unreadAfter}
           unread={channel.unread}
           skipped={skipped?.count ?? 0}

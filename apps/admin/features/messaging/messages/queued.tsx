@@ -27,7 +27,7 @@ export function useRevised<T extends AnyMessage | null | undefined>(message: T):
   return { ...message, body: revision.body, data, ...(revision.kind === 'delete' && { deleted: true }) }
 }
 
-export function QueuedMarks({ message }: { message: AnyMessage }) {
+export function QueuedLabels({ message }: { message: AnyMessage }) {
   const kind = useRevision(message)?.kind
   const isPinned = useQueuedPin(message)
   if (kind === 'delete') return <span className={css.edited}>{t`(deletion queued)`}</span>

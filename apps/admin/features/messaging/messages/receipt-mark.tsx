@@ -13,10 +13,10 @@ import { api, trpc } from '../../../lib/api.ts'
 import { failureOf } from '../../../lib/errors.ts'
 import { formatNumber } from '../../../lib/format.ts'
 import {
-  type ChannelMarks,
+  type ChannelReceipts,
   type Counts,
   countsOf,
-  type MemberMark,
+  type MemberReceipt,
   receipts,
   receiptText,
 } from '../../../live/channels/receipts.ts'
@@ -27,7 +27,7 @@ const pageRows = 100
 
 interface NamesProps {
   title: string
-  people: MemberMark[]
+  people: MemberReceipt[]
   total?: number | undefined
   onMore?: (() => void) | undefined
 }
@@ -90,15 +90,15 @@ function PagedNames({
 /** How far a message has come; the popover answers "who has not received this?". */
 export function ReceiptMark({
   entry,
-  marks,
+  receipts: receiptRows,
   tabIndex,
 }: {
   entry: Entry
-  marks: ChannelMarks
+  receipts: ChannelReceipts
   tabIndex: number
 }) {
-  if (marks === 'paged') return <PagedReceipts entry={entry} tabIndex={tabIndex} />
-  const lists = receipts(marks, entry)
+  if (receiptRows === 'paged') return <PagedReceipts entry={entry} tabIndex={tabIndex} />
+  const lists = receipts(receiptRows, entry)
   return (
     <ReceiptPopup
       counts={countsOf(lists)}

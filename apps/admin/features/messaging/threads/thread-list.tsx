@@ -132,7 +132,7 @@ export const ThreadList = memo(function ThreadList({
         opensGroup={opensGroup}
         active={tabStop === entry.seq}
         highlighted={entry.seq === jumpTo}
-        marks={null}
+        receipts={null}
         mayReply={mayPost}
       />
     )

@@ -9,14 +9,14 @@ import css from '../../../components/chat/messages.module.css'
 import { Tag } from '../../../components/chat/tag.tsx'
 import { useLongPressFocus } from '../../../components/chat/use-long-press.ts'
 import { preferencesOf } from '../../../live/channels/preferences.ts'
-import type { ChannelMarks } from '../../../live/channels/receipts.ts'
+import type { ChannelReceipts } from '../../../live/channels/receipts.ts'
 import type { Author } from '../../../live/people/author.tsx'
 import { useEntryText } from '../../../live/use-entry-text.ts'
 import { useLive } from '../../../live/use-messaging.tsx'
 import { isAlarmMessage, MessageAlarm } from '../../alarms/card/message-alarm.tsx'
 import { MessageFiles } from '../../files/attachments/message-files.tsx'
 import { AuthorName, AuthorPicture } from '../../identity/profile/author-name.tsx'
-import { QueuedMarks, useRevised } from '../messages/queued.tsx'
+import { QueuedLabels, useRevised } from '../messages/queued.tsx'
 import { ReplyQuote } from '../messages/quote.tsx'
 import { ReactionBar } from '../messages/reactions.tsx'
 import { ReceiptMark } from '../messages/receipt-mark.tsx'
@@ -32,7 +32,7 @@ interface MessageProps extends MessageToolsProps {
   mine: boolean
   highlighted: boolean
   /** The members' marks, where the message says how far it has come. */
-  marks: ChannelMarks | null
+  receipts: ChannelReceipts | null
 }
 
 export function PriorityLabel({ priority }: { priority: Entry['priority'] }) {
@@ -57,7 +57,7 @@ function Doubt({ entry: { lostNode } }: { entry: Pick<Entry, 'lostNode'> }) {
   )
 }
 
-function Content({ entry, active, actions, hasMarks }: MessageProps & { hasMarks: boolean }) {
+function Content({ entry, active, actions, hasReceipts }: MessageProps & { hasReceipts: boolean }) {
   const { body, files = [] } = entry
   const text = useEntryText(body, entry)
   if (entry.deleted === true)
@@ -66,7 +66,7 @@ function Content({ entry, active, actions, hasMarks }: MessageProps & { hasMarks
         <p className={css.tombstone}>
           <Trans>This message was deleted.</Trans>
         </p>
-        <QueuedMarks message={entry} />
+        <QueuedLabels message={entry} />
         <Doubt entry={entry} />
       </>
     )
@@ -92,14 +92,14 @@ function Content({ entry, active, actions, hasMarks }: MessageProps & { hasMarks
         )}
       </MessageAlarm>
       {entry.revision !== undefined && <span className={css.edited}>{t`(edited)`}</span>}
-      {hasMarks && <QueuedMarks message={entry} />}
-      {hasMarks && <SavedMark channel={entry.channel} seq={entry.seq} />}
+      {hasReceipts && <QueuedLabels message={entry} />}
+      {hasReceipts && <SavedMark channel={entry.channel} seq={entry.seq} />}
       {entry.data?.imported && <span className={css.edited}>{importedText(entry.writtenAt)}</span>}
       {entry.writtenAt !== undefined && !entry.data?.imported && (
         <span className={css.edited}>{writtenText(entry.writtenAt, entry.at)}</span>
       )}
       <Doubt entry={entry} />
-      {(hasMarks || entry.reactions) && <ReactionBar entry={entry} tabIndex={active ? 0 : -1} />}
+      {(hasReceipts || entry.reactions) && <ReactionBar entry={entry} tabIndex={active ? 0 : -1} />}
     </>
   )
 }
@@ -107,9 +107,9 @@ function Content({ entry, active, actions, hasMarks }: MessageProps & { hasMarks
 /** One message. Its neighbours do not draw again when it changes. */
 export const Message = memo(function Message(stored: MessageProps) {
   const props = { ...stored, entry: useRevised(stored.entry) }
-  const { entry, author, opensGroup, mine, active, highlighted, marks } = props
+  const { entry, author, opensGroup, mine, active, highlighted, receipts } = props
   // Few messages have marks, so 1 subscription replaces those of their components.
-  const hasMarks = useLive(
+  const hasReceipts = useLive(
     (state) =>
       state.waiting.has(entry.channel) ||
       preferencesOf(state, entry.channel).saved?.includes(entry.seq) === true,
@@ -120,8 +120,8 @@ export const Message = memo(function Message(stored: MessageProps) {
   // A toolbar has more elements than its message. Focus, also in an open menu, makes a message the active one.
   const hasTools = (active || isHovered) && entry.deleted !== true
   const isPlain = entry.deleted !== true && !isAlarmMessage(entry)
-  const receipt = marks !== null && isPlain && (
-    <ReceiptMark entry={entry} marks={marks} tabIndex={active ? 0 : -1} />
+  const receipt = receipts !== null && isPlain && (
+    <ReceiptMark entry={entry} receipts={receipts} tabIndex={active ? 0 : -1} />
   )
   const time = clockTime(entry.at)
   const title = active || isHovered ? fullTime(entry.at) : undefined
@@ -163,7 +163,7 @@ export const Message = memo(function Message(stored: MessageProps) {
           {receipt}
         </header>
       )}
-      <Content {...props} hasMarks={hasMarks} />
+      <Content {...props} hasReceipts={hasReceipts} />
       {!opensGroup && receipt}
       <ThreadLink entry={entry} tabIndex={active ? 0 : -1} />
       {hasTools && <MessageTools {...props} />}

@@ -13,7 +13,7 @@ import { AckRequested, isAlarmMessage, MessageAlarm } from '../../alarms/card/me
 import { MessageFiles } from '../../files/attachments/message-files.tsx'
 import { UploadList, useUploads } from '../../files/attachments/upload-list.tsx'
 import type { MessageActions } from '../messages/message-actions.ts'
-import { type AnyMessage, QueuedMarks, useRevised } from '../messages/queued.tsx'
+import { type AnyMessage, QueuedLabels, useRevised } from '../messages/queued.tsx'
 import { ReplyQuote } from '../messages/quote.tsx'
 import { ReactionBar } from '../messages/reactions.tsx'
 import { messageKey } from '../urgent/urgent-inbox.ts'
@@ -135,7 +135,7 @@ export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }
           </>
         )}
         {!entry.deleted && <ReactionBar entry={entry} tabIndex={0} />}
-        <span className={css.subtle}>{waitsHere}</span> <QueuedMarks message={entry} />
+        <span className={css.subtle}>{waitsHere}</span> <QueuedLabels message={entry} />
       </div>
       {!entry.deleted && <MessageTools entry={entry} active mayReply={mayPost} actions={actions} />}
     </div>

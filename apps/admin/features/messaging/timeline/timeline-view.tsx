@@ -17,7 +17,7 @@ import {
 import css from '../../../components/chat/messages.module.css'
 import { nodeNow } from '../../../lib/clock.ts'
 import { type Conversation, hasOlder } from '../../../live/channels/conversation.ts'
-import type { ChannelMarks } from '../../../live/channels/receipts.ts'
+import type { ChannelReceipts } from '../../../live/channels/receipts.ts'
 import { isQueuedInThread } from '../../../live/channels/reply-counts.ts'
 import { unreadText, type WaitingMessage as Waiting } from '../../../live/live-state.ts'
 import type { PendingSend } from '../../../live/outbox/sends.ts'
@@ -60,7 +60,7 @@ interface TimelineViewProps {
   waiting: readonly Waiting[]
   me: string
   authorOf: (id: string) => Author
-  marks: ChannelMarks
+  receipts: ChannelReceipts
   unreadAfter: number | null
   unread: number
   /** The number of new messages that the user skipped on the way to the end. */
@@ -263,7 +263,7 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
               mine={mine}
               active={tabStop === entry.seq}
               highlighted={jumpTo === entry.seq}
-              marks={showsReceipts(item, index) ? props.marks : null}
+              receipts={showsReceipts(item, index) ? props.receipts : null}
               mayReply={props.mayPost}
               actions={all}
             />

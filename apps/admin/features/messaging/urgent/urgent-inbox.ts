@@ -13,7 +13,7 @@ import type { Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { editedData } from '@holdfast/api/contract/message-data'
 import type { Items } from '../../../lib/storage/items.ts'
-import { waitsForReading } from '../../../live/channels/read-marks.ts'
+import { waitsForReading } from '../../../live/channels/read-receipts.ts'
 import { type LiveState, lastRead, type WaitingMessage } from '../../../live/live-state.ts'
 import { StoredKeys } from '../../../live/offline/stored-keys.ts'
 

@@ -31,12 +31,12 @@ export class DivergenceWatch {
     // A node that has just started does not know the number of voters yet. With 0, any single peer would count as a majority.
     if (voters === 0) return
     const { chains, reports } = this.#log
-    const mark = oddOneOut(chains.disagreements(), voters)
-    if (mark !== null && this.#log.ownState === 'online') {
-      this.#logger.error({ index: mark[0] }, "this node's state has diverged from the other nodes")
+    const sample = oddOneOut(chains.disagreements(), voters)
+    if (sample !== null && this.#log.ownState === 'online') {
+      this.#logger.error({ index: sample[0] }, "this node's state has diverged from the other nodes")
       this.#log.ownState = 'diverged'
-      rememberDivergence(core, mark[0])
-      this.#onOdd(mark[0])
+      rememberDivergence(core, sample[0])
+      this.#onOdd(sample[0])
       return
     }
     const odd = [...chains.disagreements().keys()]

@@ -1,5 +1,5 @@
 import { msg, type NodeText } from '@holdfast/api/contract/node-text'
-import type { ChainHistory, Mark } from '../../log/etcd/chain-history.ts'
+import type { ChainHistory, ChainSample } from '../../log/etcd/chain-history.ts'
 
 export const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1
 
@@ -24,7 +24,7 @@ export function stances(
   others: readonly { nodeId: string; alive: boolean }[],
 ): { alike: number; open: number } {
   const differs = chains.disagreements()
-  const place = Math.min(...[...differs.values()].flatMap((marks) => marks.map(([index]) => index)))
+  const place = Math.min(...[...differs.values()].flatMap((samples) => samples.map(([index]) => index)))
   const rest = others.filter(({ nodeId }) => !differs.has(nodeId))
   const alike = rest.filter(({ nodeId }) => chains.agreedAt(nodeId) >= place)
   return { alike: alike.length + 1, open: rest.filter((node) => node.alive && !alike.includes(node)).length }
@@ -35,15 +35,18 @@ export function stances(
  * @param disagreements by node, the positions at which its chain differs from this node's
  * @returns that index with the majority's chain; null if this node has not diverged, or no majority can decide
  */
-export function oddOneOut(disagreements: ReadonlyMap<string, readonly Mark[]>, voters: number): Mark | null {
+export function oddOneOut(
+  disagreements: ReadonlyMap<string, readonly ChainSample[]>,
+  voters: number,
+): ChainSample | null {
   const majority = majorityOf(voters)
   const counts = new Map<string, number>()
-  for (const marks of disagreements.values())
-    for (const mark of marks) {
-      const key = mark.join('/')
+  for (const samples of disagreements.values())
+    for (const sample of samples) {
+      const key = sample.join('/')
       const count = (counts.get(key) ?? 0) + 1
       counts.set(key, count)
-      if (count >= majority) return mark
+      if (count >= majority) return sample
     }
   return null
 }

@@ -156,7 +156,7 @@ async function markWhatWasRead(history: History, random: Random): Promise<void> 
       const delivered = Math.min(channel.head, read + between(random, 0, behind))
       return [channel.no, personNo, delivered, read]
     })
-    if (channel.head > 0) await history.marks(rows)
+    if (channel.head > 0) await history.receipts(rows)
   }
 }
 

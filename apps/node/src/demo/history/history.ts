@@ -9,8 +9,8 @@ import { type Actor, type Command, commandTypes } from '../../state/commands.ts'
 import { firstReadable } from '../../state/conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../../state/directory.ts'
 import type { ControlName, ControlPayload } from '../../state/handlers.ts'
-import type { MarkRow } from '../../state/mark-row.ts'
 import { type Operation, operationText } from '../../state/operations/codec.ts'
+import type { ReceiptRow } from '../../state/receipt-row.ts'
 
 /** A clock that stands where it is put: the log takes the times of its batches from it. */
 export class HistoryClock implements MachineClock {
@@ -150,7 +150,7 @@ export class History {
     return this.propose([commandTypes.delete, no, this.person(from).no, this.nextId(), seq])
   }
 
-  marks(rows: MarkRow[]): Promise<unknown> {
+  receipts(rows: ReceiptRow[]): Promise<unknown> {
     return this.propose([commandTypes.marks, rows])
   }
 

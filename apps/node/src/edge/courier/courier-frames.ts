@@ -44,7 +44,7 @@ export class CourierFrames {
     tooOld: string | null
   }> {
     const { store, waiting } = this.#o
-    const [place, at, marks, signedOut] = await Promise.all([
+    const [place, at, receipts, signedOut] = await Promise.all([
       store.ask('place', null),
       store.ask('at', null),
       store.ask('takeMoved', { isKept: true }),
@@ -52,7 +52,7 @@ export class CourierFrames {
       store.ask('carry', fileId),
     ])
     const tooOld = whyTooOld({ name: null, version: place.version }, version)
-    const readers = new Set(marks.map(([, personNo]) => personNo))
+    const readers = new Set(receipts.map(([, personNo]) => personNo))
     const voices = [...this.#o.voices].flatMap(([no, all]) => (waiting.has(no) || readers.has(no) ? all : []))
     const attachments = this.#o.attachments()
     /** Numbers of the entries that stay because of their files; complete after the last frame. */
@@ -60,7 +60,7 @@ export class CourierFrames {
     async function* frames(): AsyncGenerator<EdgeFrame> {
       yield { t: 'place', place: placeForAnyCore(place) }
       for (const { tokenHash, proof, nonce } of voices) yield { t: 'show', n: 0, tokenHash, proof, nonce }
-      yield { t: 'marks', marks }
+      yield { t: 'marks', marks: receipts }
       if (tooOld !== null) return
       for (let after = 0; ; ) {
         const rows = await store.ask('waiting', { after, limit: carriedAtOnce })

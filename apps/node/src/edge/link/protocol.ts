@@ -19,8 +19,8 @@
 import type { EdgeCertify, LineSettings } from '@holdfast/api/contract/edges'
 import type { ErrorCode } from '@holdfast/api/contract/errors'
 import type { NodeText } from '@holdfast/api/contract/node-text'
-import type { MarkRow } from '../../state/mark-row.ts'
 import type { ProfilesPlace } from '../../state/profiles.ts'
+import type { ReceiptRow } from '../../state/receipt-row.ts'
 import type { WireEntry } from './entry-codec.ts'
 import type { ReplicatedKind } from './replicated-tables.ts'
 
@@ -82,7 +82,7 @@ export interface StateFrame {
   edgeNo?: number
   records?: WireRecord[]
   entries?: WireEntries[]
-  marks?: MarkRow[]
+  marks?: ReceiptRow[]
   answers?: Answer[]
 }
 /** An ephemeral message in either direction, such as presence, typing or a node call. It is never stored or resent. */
@@ -196,7 +196,7 @@ export type EdgeFrame =
   /** Who had the token has signed out while the line was cut. */
   | { t: 'end'; n: number; tokenHash: string }
   | { t: 'say'; said: Forwarded[] }
-  | { t: 'marks'; marks: MarkRow[] }
+  | { t: 'marks'; marks: ReceiptRow[] }
   | TellFrame
   /** A `PagerRequest`. Sent only after the core's invitation. */
   | { t: 'pager'; n: number; request: unknown }

@@ -1,6 +1,6 @@
 import type { LineClass } from '@holdfast/api/contract/edges'
-import type { MarkRow } from '../../state/mark-row.ts'
 import { encodeOperation, isUrgent, type Operation } from '../../state/operations/codec.ts'
+import type { ReceiptRow } from '../../state/receipt-row.ts'
 import type { LinkSource } from './paced-link.ts'
 import type { EdgeFrame, Forwarded, TellFrame, TellOptions } from './protocol.ts'
 import { TellQueue } from './tell-queue.ts'
@@ -17,7 +17,7 @@ export class SendQueue implements LinkSource {
   #urgent: ForwardedEntry[] = []
   #said: ForwardedEntry[] = []
   /** The highest marks, by channel and person. */
-  readonly #marks = new Map<string, MarkRow>()
+  readonly #receipts = new Map<string, ReceiptRow>()
   readonly told = new TellQueue()
   readonly #urgentTold = new TellQueue()
   readonly #wake: () => void
@@ -48,12 +48,17 @@ export class SendQueue implements LinkSource {
     this.#urgent.push(said)
   }
 
-  mark(marks: readonly MarkRow[]): void {
+  mark(receipts: readonly ReceiptRow[]): void {
     this.#wake()
-    for (const [channelNo, personNo, delivered, read] of marks) {
+    for (const [channelNo, personNo, delivered, read] of receipts) {
       const key = `${channelNo} ${personNo}`
-      const [, , hadDelivered = 0, hadRead = 0] = this.#marks.get(key) ?? []
-      this.#marks.set(key, [channelNo, personNo, Math.max(delivered, hadDelivered), Math.max(read, hadRead)])
+      const [, , hadDelivered = 0, hadRead = 0] = this.#receipts.get(key) ?? []
+      this.#receipts.set(key, [
+        channelNo,
+        personNo,
+        Math.max(delivered, hadDelivered),
+        Math.max(read, hadRead),
+      ])
     }
   }
 
@@ -73,7 +78,7 @@ export class SendQueue implements LinkSource {
     this.#asked = []
     this.#urgent = []
     this.#said = []
-    this.#marks.clear()
+    this.#receipts.clear()
     this.told.clear()
     this.#urgentTold.clear()
   }
@@ -88,10 +93,10 @@ export class SendQueue implements LinkSource {
     if (kind !== 'marks') return null
     const told = this.told.take()
     if (told !== undefined) return told
-    if (this.#marks.size === 0) return null
-    const marks = [...this.#marks.values()]
-    this.#marks.clear()
-    return { t: 'marks', marks }
+    if (this.#receipts.size === 0) return null
+    const receipts = [...this.#receipts.values()]
+    this.#receipts.clear()
+    return { t: 'marks', marks: receipts }
   }
 }
 

@@ -1,6 +1,6 @@
 import { migrate, type OutboxRow, outboxMigrations } from '@holdfast/db'
 import type Database from 'better-sqlite3'
-import type { MarkRow } from '../../state/mark-row.ts'
+import type { ReceiptRow } from '../../state/receipt-row.ts'
 import type { SessionProof } from '../link/protocol.ts'
 
 /** Files for a courier whose answers count; the entries of older ones are in newer ones. */
@@ -207,12 +207,12 @@ export class Outbox {
   }
 
   /** Remembers whose marks home lacks; the marks themselves are in the state. */
-  moved(marks: readonly MarkRow[]): void {
+  moved(receipts: readonly ReceiptRow[]): void {
     const insert = this.#db.prepare(
       'INSERT INTO moved (channelNo, personNo) VALUES (?, ?) ON CONFLICT DO NOTHING',
     )
     this.#db.transaction(() => {
-      for (const [channelNo, personNo] of marks) insert.run(channelNo, personNo)
+      for (const [channelNo, personNo] of receipts) insert.run(channelNo, personNo)
     })()
   }
 

@@ -1,6 +1,6 @@
 import type { ThreadCalls } from '../../platform/thread-calls.ts'
 import type { Effect } from '../../state/effects.ts'
-import type { MarkRow } from '../../state/mark-row.ts'
+import type { ReceiptRow } from '../../state/receipt-row.ts'
 import type { EdgeThreadCalls } from '../edge-thread-calls.ts'
 import type { CoreRequests } from '../link/core-requests.ts'
 import type { SendQueue } from '../link/send-queue.ts'
@@ -21,24 +21,24 @@ export class Receipts {
     this.#o = options
   }
 
-  write(marks: MarkRow[]): void {
-    if (this.#o.isLive()) this.#forward(marks)
+  write(receipts: ReceiptRow[]): void {
+    if (this.#o.isLive()) this.#forward(receipts)
     // The receipt for the next message replaces a lost one.
-    else this.#queue(marks).catch(() => {})
+    else this.#queue(receipts).catch(() => {})
   }
 
   async replay(): Promise<void> {
     this.#forward(await this.#o.store.ask('takeMoved', { isKept: false }).catch(() => []))
   }
 
-  async #queue(marks: MarkRow[]): Promise<void> {
-    const moved = await this.#o.store.ask('move', marks)
+  async #queue(receipts: ReceiptRow[]): Promise<void> {
+    const moved = await this.#o.store.ask('move', receipts)
     if (moved.length > 0) this.#o.tell([{ e: 'marks', marks: moved }])
   }
 
-  #forward(marks: readonly MarkRow[]): void {
-    if (marks.length === 0) return
-    for (const [, personNo] of marks) this.#o.requests.present(personNo)
-    this.#o.queue.mark(marks)
+  #forward(receipts: readonly ReceiptRow[]): void {
+    if (receipts.length === 0) return
+    for (const [, personNo] of receipts) this.#o.requests.present(personNo)
+    this.#o.queue.mark(receipts)
   }
 }

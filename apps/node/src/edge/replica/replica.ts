@@ -6,12 +6,12 @@ import { removeAlarms } from '../../state/alarms/alarm-rows.ts'
 import { AuthorsBetween, type RowReader } from '../../state/authors.ts'
 import { currentBranch } from '../../state/branches.ts'
 import { noteResentSql } from '../../state/changes.ts'
-import type { Effect, MovedMark } from '../../state/effects.ts'
+import type { Effect, MovedReceipt } from '../../state/effects.ts'
 import { entryText, lostNodeOf } from '../../state/entry-text.ts'
 import { maxChannelNo, messageKey, seqOf } from '../../state/keys.ts'
-import type { MarkRow } from '../../state/mark-row.ts'
 import { keptDataSql } from '../../state/operations/thread-only-sql.ts'
 import { profilesPlace } from '../../state/profiles.ts'
+import type { ReceiptRow } from '../../state/receipt-row.ts'
 import { hasKeySql, idSql, keyOf, keySql, recordId } from '../../state/record-key.ts'
 import type { SettingKey } from '../../state/settings/table.ts'
 import { decodeEntry, type ReplicatedEntry } from '../link/entry-codec.ts'
@@ -130,9 +130,9 @@ export class Replica implements RowReader {
   }
 
   /** Marks that people moved here; they only grow, so both sides may move them. */
-  move(marks: readonly MarkRow[]): MovedMark[] {
+  move(receipts: readonly ReceiptRow[]): MovedReceipt[] {
     const authors = new AuthorsBetween(this)
-    return this.#db.transaction(() => marks.flatMap((mark) => this.#storeMark(mark, authors) ?? []))()
+    return this.#db.transaction(() => receipts.flatMap((mark) => this.#storeReceipt(mark, authors) ?? []))()
   }
 
   /** Where an entry stands, by its sender's own id for it; null: it is not here. */
@@ -148,13 +148,13 @@ export class Replica implements RowReader {
     return row === undefined ? null : { seq: seqOf(row.key), at: row.at }
   }
 
-  marksOf(places: readonly [channelNo: number, personNo: number][]): MarkRow[] {
+  receiptsOf(places: readonly [channelNo: number, personNo: number][]): ReceiptRow[] {
     return places.flatMap(([channelNo, personNo]) =>
       this.all<{ delivered: number; read: number }>(
         'SELECT delivered, read FROM mark WHERE channelNo = ? AND personNo = ?',
         channelNo,
         personNo,
-      ).map(({ delivered, read }): MarkRow => [channelNo, personNo, delivered, read]),
+      ).map(({ delivered, read }): ReceiptRow => [channelNo, personNo, delivered, read]),
     )
   }
 
@@ -163,14 +163,14 @@ export class Replica implements RowReader {
   }
 
   #store(frame: StateFrame, changed: Changed): void {
-    const { at, index, all, branches, back, records, entries, marks } = frame
+    const { at, index, all, branches, back, records, entries, marks: receipts } = frame
     if (all !== undefined) this.#forgetRecords(changed)
     if (branches) this.#storeBranches(branches, changed)
     for (const [channelNo, head] of back ?? []) this.#goBack(channelNo, head, changed)
     for (const record of records ?? []) this.#storeRecord(record, changed)
     for (const each of entries ?? []) this.#storeEntries(each, at, changed)
     const authors = new AuthorsBetween(this)
-    const moved = (marks ?? []).flatMap((mark) => this.#storeMark(mark, authors) ?? [])
+    const moved = (receipts ?? []).flatMap((mark) => this.#storeReceipt(mark, authors) ?? [])
     if (moved.length > 0) changed.more.push({ e: 'marks', marks: moved })
     if (all !== undefined) this.#setOwn('followed', all)
     if (frame.copiedFor !== undefined) this.#setOwn('copiedFor', frame.copiedFor)
@@ -379,7 +379,10 @@ export class Replica implements RowReader {
     return this.all<Content>(sql, key)[0] ?? { body: '', files: null, data: null }
   }
 
-  #storeMark([channelNo, personNo, delivered, read]: MarkRow, authors: AuthorsBetween): MovedMark | null {
+  #storeReceipt(
+    [channelNo, personNo, delivered, read]: ReceiptRow,
+    authors: AuthorsBetween,
+  ): MovedReceipt | null {
     const before = this.all<{ delivered: number; read: number }>(
       'SELECT delivered, read FROM mark WHERE channelNo = ? AND personNo = ?',
       channelNo,

@@ -6,8 +6,8 @@ test("a receipt changes its channel's topic and its own person's", () => {
     channelsByNo: new Map([[1, { id: 'c_ops' }]]),
     peopleByNo: new Map([[2, { id: 'p_ana' }]]),
   }
-  const marks = [{ channelNo: 1, personNo: 2, delivered: 5, read: 5, authors: [] }]
-  expect([...topicsOf([{ e: 'marks', marks }], directory, [])]).toEqual([
+  const receipts = [{ channelNo: 1, personNo: 2, delivered: 5, read: 5, authors: [] }]
+  expect([...topicsOf([{ e: 'marks', marks: receipts }], directory, [])]).toEqual([
     'marks',
     'marks:c_ops',
     'marks:c_ops p_ana',

@@ -3,50 +3,54 @@ const rememberedChains = 4096
 /** Others' chains at indexes that this node has not reached. */
 const pendingChains = 64
 /** The chain is sampled for the other members at every index that is a multiple of this. */
-const markEvery = 16
-const reportedMarks = 16
+const sampleEvery = 16
+const reportedSamples = 16
 
-export type Mark = [index: number, chain: string]
+export type ChainSample = [index: number, chain: string]
 
 /** The state chain at the newest indexes, and how others' compare with it. */
 export class ChainHistory {
   private readonly chains = new Map<number, string>()
-  private readonly ahead = new Map<string, Mark[]>()
+  private readonly ahead = new Map<string, ChainSample[]>()
   /** By node: the latest samples at which its chain differs from this node's, oldest first. */
-  private readonly differs = new Map<string, Mark[]>()
+  private readonly differs = new Map<string, ChainSample[]>()
   private readonly agrees = new Map<string, number>()
 
   extend(index: number, chain: string): void {
     this.chains.set(index, chain)
     this.chains.delete(index - rememberedChains)
-    for (const [nodeId, marks] of this.ahead) {
-      if ((marks[0]?.[0] ?? Number.POSITIVE_INFINITY) > index) continue
-      for (const mark of marks.filter(([at]) => at <= index)) this.judge(nodeId, mark)
+    for (const [nodeId, samples] of this.ahead) {
+      if ((samples[0]?.[0] ?? Number.POSITIVE_INFINITY) > index) continue
+      for (const sample of samples.filter(([at]) => at <= index)) this.judge(nodeId, sample)
       this.ahead.set(
         nodeId,
-        marks.filter(([at]) => at > index),
+        samples.filter(([at]) => at > index),
       )
     }
   }
 
   /** The latest samples of this node, oldest first. */
-  marks(index: number): Mark[] {
-    const marks: Mark[] = []
-    for (let at = index - (index % markEvery); at > 0 && marks.length < reportedMarks; at -= markEvery) {
+  samples(index: number): ChainSample[] {
+    const samples: ChainSample[] = []
+    for (
+      let at = index - (index % sampleEvery);
+      at > 0 && samples.length < reportedSamples;
+      at -= sampleEvery
+    ) {
       const chain = this.chains.get(at)
       if (chain === undefined) break
-      marks.unshift([at, chain])
+      samples.unshift([at, chain])
     }
-    return marks
+    return samples
   }
 
   /** Compares the samples that another node has reported. */
-  hear(nodeId: string, index: number, marks: readonly Mark[]): void {
+  hear(nodeId: string, index: number, samples: readonly ChainSample[]): void {
     const waiting = this.ahead.get(nodeId) ?? []
     const last = waiting.at(-1)?.[0] ?? 0
-    for (const mark of marks)
-      if (mark[0] <= index) this.judge(nodeId, mark)
-      else if (mark[0] > last && waiting.length < pendingChains) waiting.push(mark)
+    for (const sample of samples)
+      if (sample[0] <= index) this.judge(nodeId, sample)
+      else if (sample[0] > last && waiting.length < pendingChains) waiting.push(sample)
     this.ahead.set(nodeId, waiting)
   }
 
@@ -68,22 +72,22 @@ export class ChainHistory {
   }
 
   /** Nodes whose chain differs, with their latest samples, oldest first. */
-  disagreements(): ReadonlyMap<string, readonly Mark[]> {
+  disagreements(): ReadonlyMap<string, readonly ChainSample[]> {
     return this.differs
   }
 
-  private judge(nodeId: string, [index, chain]: Mark): void {
+  private judge(nodeId: string, [index, chain]: ChainSample): void {
     const own = this.chains.get(index)
     if (own === undefined) return
-    const marks = this.differs.get(nodeId)
+    const samples = this.differs.get(nodeId)
     if (own === chain) {
       this.agrees.set(nodeId, index)
       // It was restored since.
-      if ((marks?.at(-1)?.[0] ?? Number.POSITIVE_INFINITY) <= index) this.differs.delete(nodeId)
-    } else if (marks === undefined) this.differs.set(nodeId, [[index, chain]])
-    else if (index > (marks.at(-1)?.[0] ?? 0)) {
-      marks.push([index, chain])
-      if (marks.length > pendingChains) marks.shift()
+      if ((samples?.at(-1)?.[0] ?? Number.POSITIVE_INFINITY) <= index) this.differs.delete(nodeId)
+    } else if (samples === undefined) this.differs.set(nodeId, [[index, chain]])
+    else if (index > (samples.at(-1)?.[0] ?? 0)) {
+      samples.push([index, chain])
+      if (samples.length > pendingChains) samples.shift()
     }
   }
 }

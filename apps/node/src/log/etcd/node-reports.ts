@@ -13,7 +13,7 @@ const keptSkews = 8
 /** Smaller steps are ordinary clock adjustments. */
 const jumpMs = 500
 
-const markSchema = z.tuple([z.int(), z.string().max(64)])
+const sampleSchema = z.tuple([z.int(), z.string().max(64)])
 
 const reportSchema = z.object({
   /** Milliseconds since 1970 by its own clock. */
@@ -31,7 +31,7 @@ const reportSchema = z.object({
   /** The newest entry of Raft that its etcd has applied, and thus has on disk; 0: not known yet. */
   raftIndex: z.int().default(0),
   /** Chains at some indexes before, to be compared by those who are behind. */
-  marks: z.array(markSchema).max(64),
+  marks: z.array(sampleSchema).max(64),
   commitMs: z.number().nullable(),
   etcd: z.object({
     version: z.string().max(40),

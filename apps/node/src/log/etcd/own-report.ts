@@ -6,7 +6,7 @@ import type { NodeReport } from './node-reports.ts'
 interface Reporting {
   index: number
   chain: string
-  chains: Pick<ChainHistory, 'marks'>
+  chains: Pick<ChainHistory, 'samples'>
   revision: number
   durableIndex: number
   durableRevision: number
@@ -34,7 +34,7 @@ export function ownReport(
     durableIndex,
     durableRevision,
     raftIndex: log.raftIndex,
-    marks: [...chains.marks(index), [index, chain]],
+    marks: [...chains.samples(index), [index, chain]],
     commitMs: log.commitMs,
     etcd: {
       version: status?.version ?? '',

@@ -12,7 +12,7 @@ import { messageKey, seqOf } from '../keys.ts'
 import { storeSetting } from '../store-setting.ts'
 import { demandDirectSize, findOrCreateDirect, insertChannel, insertMember, nameFree } from './channels.ts'
 import { joinDefaultChannels } from './default-channels.ts'
-import { storeMark } from './messages.ts'
+import { storeReceipt } from './messages.ts'
 import { insertPerson, personOf } from './people.ts'
 
 /** A job outlives the session that started it, so each of its commands checks the role again. */
@@ -194,14 +194,14 @@ function markImportedAsRead(
         messageKey(no, oldest),
         messageKey(no, head),
       )
-  const marks = behind
+  const receipts = behind
     .filter(
       ({ personNo, read }) =>
         last === undefined || read >= seqOf(last.key) - Number(last.sender === personNo),
     )
     .map(({ personNo }) => ({ channelNo: no, personNo, delivered: head, read: head, authors: [] }))
-  for (const mark of marks) storeMark(applying, mark)
-  if (marks.length > 0) applying.effects.push({ e: 'marks', marks })
+  for (const mark of receipts) storeReceipt(applying, mark)
+  if (receipts.length > 0) applying.effects.push({ e: 'marks', marks: receipts })
 }
 
 export const importHandlers = {

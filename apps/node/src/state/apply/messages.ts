@@ -9,10 +9,10 @@ import { msg } from '@holdfast/api/contract/node-text'
 import { certainTime, keptFrom } from '../agreed-time.ts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { AuthorsBetween } from '../authors.ts'
-import type { Actor, MarksCommand } from '../commands.ts'
+import type { Actor, ReceiptsCommand } from '../commands.ts'
 import { admit, isMember, type Participant } from '../conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
-import type { MovedMark } from '../effects.ts'
+import type { MovedReceipt } from '../effects.ts'
 import { retentionDaysOf } from '../facility-settings.ts'
 import { messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
@@ -173,9 +173,9 @@ export const applyPin: OnMessage = (applying, { data }, { channel, person, row }
   return { seq }
 }
 
-export function storeMark(
+export function storeReceipt(
   applying: Applying,
-  { channelNo, personNo, delivered, read }: Omit<MovedMark, 'authors'>,
+  { channelNo, personNo, delivered, read }: Omit<MovedReceipt, 'authors'>,
 ): void {
   applying.run(
     'INSERT INTO mark (channelNo, personNo, delivered, read, "index") VALUES (?, ?, ?, ?, ?) ON CONFLICT (channelNo, personNo) DO UPDATE SET delivered = excluded.delivered, read = excluded.read, "index" = excluded."index"',
@@ -187,10 +187,10 @@ export function storeMark(
   )
 }
 
-export function applyMarks(applying: Applying, [, marks]: MarksCommand): void {
-  const moved: MovedMark[] = []
+export function applyReceipts(applying: Applying, [, receipts]: ReceiptsCommand): void {
+  const moved: MovedReceipt[] = []
   const authors = new AuthorsBetween(applying)
-  for (const [channelNo, personNo, delivered, read] of marks) {
+  for (const [channelNo, personNo, delivered, read] of receipts) {
     const channel = applying.directory.channelsByNo.get(channelNo)
     if (!channel || !isMember(channel, personNo)) continue
     const row = applying.get<{ delivered: number; read: number }>(
@@ -201,7 +201,7 @@ export function applyMarks(applying: Applying, [, marks]: MarksCommand): void {
     const newRead = Math.max(row?.read ?? 0, Math.min(read, channel.head))
     const newDelivered = Math.max(row?.delivered ?? 0, Math.min(delivered, channel.head), newRead)
     if (row !== undefined && row.delivered === newDelivered && row.read === newRead) continue
-    storeMark(applying, { channelNo, personNo, delivered: newDelivered, read: newRead })
+    storeReceipt(applying, { channelNo, personNo, delivered: newDelivered, read: newRead })
     const from = newRead > (row?.read ?? 0) ? (row?.read ?? 0) : (row?.delivered ?? 0)
     moved.push({
       channelNo,

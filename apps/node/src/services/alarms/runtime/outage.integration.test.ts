@@ -307,16 +307,16 @@ test('a pager hands back and escalates, and a leader marks a person as safe, dur
     [ben.id, true],
   ])
     atBen.send({ t: 'markSafe', channel, id: nextId(), seq, person, remove })
-  const marks = async ({ alarms }: Person['api']) =>
+  const markers = async ({ alarms }: Person['api']) =>
     (await alarms.recipients.query({ channel, seq })).recipients.flatMap(
       ({ personId, acknowledged, seenSafeBy }) => (acknowledged ? [[personId, seenSafeBy]] : []),
     )
-  await expect.poll(() => marks(edge.node.api(ben.token))).toEqual([[anna.id, ben.name]])
+  await expect.poll(() => markers(edge.node.api(ben.token))).toEqual([[anna.id, ben.name]])
 
   edge.line.repair()
   await settled(core, edge.node)
   for (const each of [ben.api, edge.node.api(ben.token)]) {
-    expect(await marks(each)).toEqual([[anna.id, ben.name]])
+    expect(await markers(each)).toEqual([[anna.id, ben.name]])
     expect((await each.alarms.list.query({ channel })).alarms.at(-1)).toMatchObject({
       ...{ state: 'ringing', step: 1 },
       ...{ handedBackBy: { person: anna.id }, escalatedBy: { person: anna.id } },

@@ -21,7 +21,7 @@ import { SourceMarks } from '../../../state/sources.ts'
 import { JoinTimes } from './join-times.ts'
 import { activityTimes, LastMessages } from './last-messages.ts'
 
-type MarkRow = Row<'mark', 'channelNo' | 'delivered' | 'read'>
+type ReceiptRow = Row<'mark', 'channelNo' | 'delivered' | 'read'>
 
 interface NewerRow {
   entries: number
@@ -98,11 +98,13 @@ export class ChannelViews {
 
   /** @param branch of the places that the client has, when it is known */
   all(person: PersonRecord, branch?: string): ChannelState[] {
-    const marks = new Map((this.ofPerson.all(person.no) as MarkRow[]).map((mark) => [mark.channelNo, mark]))
+    const receipts = new Map(
+      (this.ofPerson.all(person.no) as ReceiptRow[]).map((mark) => [mark.channelNo, mark]),
+    )
     const scan = { left: unreadScan.personEntries }
     const shared = branch === undefined ? null : sharedWith(this.db, branch)
     return [...this.directory.channelsOf(person.no)].map((channel) => ({
-      ...this.state(channel, person, { mark: marks.get(channel.no), scan }),
+      ...this.state(channel, person, { mark: receipts.get(channel.no), scan }),
       ...(shared !== null && { shared: shared(channel.no) }),
     }))
   }
@@ -155,8 +157,8 @@ export class ChannelViews {
     return shown.map((id) => this.directory.people.get(id)?.displayName ?? id).join(' and ')
   }
 
-  mark(channelNo: number, personNo: number): MarkRow | undefined {
-    return this.ofChannel.get(personNo, channelNo) as MarkRow | undefined
+  mark(channelNo: number, personNo: number): ReceiptRow | undefined {
+    return this.ofChannel.get(personNo, channelNo) as ReceiptRow | undefined
   }
 
   /** The messages after a member's delivery position, without notices. Entries that the scan does not reach count as messages. */
@@ -211,7 +213,7 @@ export class ChannelViews {
   private state(
     channel: ChannelRecord,
     person: PersonRecord,
-    { mark, scan }: { mark: MarkRow | undefined; scan: Scan },
+    { mark, scan }: { mark: ReceiptRow | undefined; scan: Scan },
   ): ChannelState {
     const facts = channelFacts(channel, person)
     const state: ChannelState = {

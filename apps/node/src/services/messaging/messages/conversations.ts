@@ -56,8 +56,8 @@ import {
 } from '../../../state/operations/target.ts'
 import { type Budgets, bytesPerFrame } from '../budgets/budgets.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
-import type { MarkCollector } from './mark-collector.ts'
 import { type DutyContext, type Target, withMessageData, withValidThreadOnly } from './message-data.ts'
+import type { ReceiptCollector } from './receipt-collector.ts'
 import { storeWithFiles } from './store-with-files.ts'
 
 /** A participant, for as long as their connection lasts; each protocol keeps its own. */
@@ -130,7 +130,7 @@ export interface ConversationsOptions {
   directory: Directory
   db: Database.Database
   views: ChannelViews
-  marks: MarkCollector
+  receipts: ReceiptCollector
   metrics: Metrics
   budgets: Budgets
   /** How many connections are told of what is written into a channel. */
@@ -283,7 +283,7 @@ export class Conversations {
   ): void {
     const channel = this.joined(id, by.personNo)
     const known = Math.min(read, channel.head)
-    this.options.marks.mark(channel.no, by.personNo, delivered, known)
+    this.options.receipts.mark(channel.no, by.personNo, delivered, known)
     by.ownRead.set(channel.no, Math.max(known, by.ownRead.get(channel.no) ?? 0))
   }
 
@@ -433,7 +433,7 @@ export class Conversations {
 
   /** A person who has read everything before their own message has read that one too: nobody's own words are unread. */
   private readOwn({ personNo, ownRead }: Participant, channelNo: number, seq: number): void {
-    const { directory, views, marks } = this.options
+    const { directory, views, receipts } = this.options
     // Nobody counts what a program has not read, and an alarm system posts a thousand a second.
     if ((directory.peopleByNo.get(personNo)?.can ?? null) !== null) return
     const known = ownRead.get(channelNo) ?? 0
@@ -441,7 +441,7 @@ export class Conversations {
     const read = known >= seq - 1 ? known : Math.max(known, views.mark(channelNo, personNo)?.read ?? 0)
     if (read < seq - 1) return
     ownRead.set(channelNo, Math.max(read, seq))
-    marks.mark(channelNo, personNo, seq, seq)
+    receipts.mark(channelNo, personNo, seq, seq)
   }
 }
 

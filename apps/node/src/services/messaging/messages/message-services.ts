@@ -2,9 +2,9 @@ import type { Authority } from '../../../data/authority.ts'
 import type { RemoteCore } from '../../../data/standing.ts'
 import { ChannelViews } from '../channels/channel-views.ts'
 import { Conversations, type ConversationsOptions } from './conversations.ts'
-import { MarkCollector } from './mark-collector.ts'
 import { MentionInbox } from './mention-inbox.ts'
 import { MessagesService } from './messages.ts'
+import { ReceiptCollector } from './receipt-collector.ts'
 import { Searches } from './searches.ts'
 
 interface MessageOptions
@@ -15,7 +15,7 @@ interface MessageOptions
 /** Builds what every way of reading and writing messages goes through. */
 export function messageServices(core: Authority, { remoteCore, ...options }: MessageOptions) {
   const { log, reader, searcher, directory, db, metrics, clock, proposer, disk } = core
-  const marks = new MarkCollector(log)
+  const receipts = new ReceiptCollector(log)
   const views = new ChannelViews(directory, db)
   const conversations = new Conversations({
     ...options,
@@ -24,7 +24,7 @@ export function messageServices(core: Authority, { remoteCore, ...options }: Mes
     directory,
     db,
     views,
-    marks,
+    receipts,
     metrics,
     clock,
     refusal: () => disk.refusal(),
@@ -43,5 +43,5 @@ export function messageServices(core: Authority, { remoteCore, ...options }: Mes
     searches,
     inbox: new MentionInbox({ directory, searcher, views, budgets, remoteCore }),
   })
-  return { marks, views, conversations, messages }
+  return { receipts, views, conversations, messages }
 }

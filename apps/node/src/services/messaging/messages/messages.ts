@@ -4,8 +4,8 @@ import { isReversed, reversedRangeText } from '@holdfast/api/contract/date-text'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Entry } from '@holdfast/api/contract/frames'
 import type {
+  ChannelReceiptsQuery,
   ExportView,
-  MarksQuery,
   MessagePin,
   MessagePost,
   MessageSettle,
@@ -186,7 +186,7 @@ export class MessagesService {
   }
 
   async marks(
-    { channel: reference, maxMembers = Infinity }: MarksQuery,
+    { channel: reference, maxMembers = Infinity }: ChannelReceiptsQuery,
     caller: Caller,
   ): Promise<{ person: string; name: string; delivered: number; read: number }[]> {
     const { directory, views, conversations } = this.options

@@ -37,7 +37,7 @@ function webhook(answers: number[], { leads = true, imported = '' } = {}) {
       {
         ...{ directory, clock, alerts, incidents, values, jobRunner },
         ...{ conversations: { page }, leads: () => state.leads },
-        marks: { mark: (_channel, _person, delivered) => void Object.assign(state, { delivered }) },
+        receipts: { mark: (_channel, _person, delivered) => void Object.assign(state, { delivered }) },
         views: { mark: () => ({ delivered: state.delivered, read: 0 }) },
         folder: { trust: { authority: { certificate: '' } } } as OutgoingOptions['folder'],
         logger: createLogger({ level: 'silent' }),

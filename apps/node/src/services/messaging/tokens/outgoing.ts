@@ -24,7 +24,7 @@ import { newestToken } from '../../../state/newest-token.ts'
 import { assignedChannels, isAssigned } from '../../../state/program-channels.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 import type { Conversations } from '../messages/conversations.ts'
-import type { MarkCollector } from '../messages/mark-collector.ts'
+import type { ReceiptCollector } from '../messages/receipt-collector.ts'
 import { StoppedWebhooks } from './stopped-webhooks.ts'
 import { type Backlog, WebhookAlerts } from './webhook-alerts.ts'
 import { WebhookClient } from './webhook-client.ts'
@@ -42,7 +42,7 @@ const pageEntries = 50
 export interface OutgoingOptions {
   directory: Directory
   conversations: Pick<Conversations, 'page'>
-  marks: Pick<MarkCollector, 'mark'>
+  receipts: Pick<ReceiptCollector, 'mark'>
   views: Pick<ChannelViews, 'mark'>
   /** Whether this node does what one node does for all. */
   leads: () => boolean
@@ -170,7 +170,7 @@ export class Outgoing implements Part {
   }
 
   async #sendAll(id: string, line: Line, signal: AbortSignal): Promise<void> {
-    const { directory, views, conversations, marks } = this.#o
+    const { directory, views, conversations, receipts } = this.#o
     const atStart = directory.people.get(id)
     for (const { no, id: channelId } of atStart ? assignedChannels(directory, atStart) : [])
       for (;;) {
@@ -180,7 +180,7 @@ export class Outgoing implements Part {
         const delivered = views.mark(no, program.no)?.delivered ?? 0
         const after = Math.max(line.sent.get(no) ?? 0, delivered)
         // A receipt can be lost, for example while the cluster has no quorum.
-        if (after > delivered) marks.mark(no, program.no, after, 0)
+        if (after > delivered) receipts.mark(no, program.no, after, 0)
         if (channel.head <= after) break
         const { text, head } = await conversations.page(program.no, channelId, { after, limit: pageEntries })
         // The next poll tries again, instead of spinning while the page is behind the directory.
@@ -193,7 +193,7 @@ export class Outgoing implements Part {
           if (entry.kind === 'text' && !entry.deleted && !entry.data?.imported)
             await this.#sendOne(program, { channel, entry, line })
           line.sent.set(no, entry.seq)
-          marks.mark(no, program.no, entry.seq, 0)
+          receipts.mark(no, program.no, entry.seq, 0)
         }
         // Retention has taken the rest.
         if (entries.length === 0) line.sent.set(no, head)

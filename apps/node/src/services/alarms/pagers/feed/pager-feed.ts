@@ -76,7 +76,8 @@ export class PagerFeed implements Part {
       for (const { entry } of queuedPages(refused, this.#o.directory, this.#sources.rules))
         this.#rung.delete(alarmId(entry))
     },
-    marks: (all) => this.#read(all.flatMap(({ marks }) => marks.map(({ personNo }) => personNo))),
+    marks: (all) =>
+      this.#read(all.flatMap(({ marks: receipts }) => receipts.map(({ personNo }) => personNo))),
     setting: () => this.#context.items.settingsChanged(),
     preference: (ids) => {
       const people = [...ids].map((id) => keyOf('preference', id)[0] ?? '')

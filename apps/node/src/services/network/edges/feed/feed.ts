@@ -20,8 +20,8 @@ import { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
 import { sharedWith } from '../../../../state/branches.ts'
 import type { ChannelRecord, Directory } from '../../../../state/directory.ts'
 import { messageKey, seqOf } from '../../../../state/keys.ts'
-import type { MarkRow } from '../../../../state/mark-row.ts'
 import { isUrgentSql } from '../../../../state/operations/urgent-sql.ts'
+import type { ReceiptRow } from '../../../../state/receipt-row.ts'
 import { hasKeySql, idSql, keyOf } from '../../../../state/record-key.ts'
 import { declarationOf } from '../../../../state/settings/table.ts'
 
@@ -37,7 +37,7 @@ export interface Change {
 }
 
 /** A place among the marks: when one moved last, and its row. */
-export interface MarkPlace {
+export interface ReceiptCursor {
   index: number
   row: number
 }
@@ -49,8 +49,8 @@ export class Feed {
   readonly #directory: Directory
   readonly #changed: Database.Statement
   readonly #entries: Database.Statement
-  readonly #marks: Database.Statement
-  readonly #marksOf: Database.Statement
+  readonly #receipts: Database.Statement
+  readonly #receiptsOf: Database.Statement
   readonly #lists: ((channel: ChannelRecord) => unknown[])[]
   readonly #at: Database.Statement
   readonly #revision: Database.Statement
@@ -69,12 +69,12 @@ export class Feed {
       `SELECT m.key, m.sender, m.clientId, m.at, m.kind, m.priority, m.target, m.revision, m.writtenAt, m.edge, ${ofTarget('data')}, ${ofTarget('body')}, ${ofTarget('files')}
        FROM message m WHERE m.key > ? AND m.key <= ? ORDER BY m.key LIMIT ?`,
     )
-    this.#marks = db
+    this.#receipts = db
       .prepare(
         'SELECT channelNo, personNo, delivered, read, "index", rowid FROM mark WHERE ("index", rowid) > (?, ?) ORDER BY "index", rowid LIMIT ?',
       )
       .raw()
-    this.#marksOf = db
+    this.#receiptsOf = db
       .prepare(
         'SELECT channelNo, personNo, delivered, read FROM mark WHERE channelNo = ? AND personNo IN (SELECT value FROM json_each(?))',
       )
@@ -227,8 +227,8 @@ export class Feed {
   }
 
   /** The next marks in the order in which they moved, after a place in that order. */
-  marks({ index, row }: MarkPlace, limit: number): { marks: MarkRow[]; next: MarkPlace | null } {
-    const rows = this.#marks.all(index, row, limit) as [...MarkRow, number, number][]
+  marks({ index, row }: ReceiptCursor, limit: number): { marks: ReceiptRow[]; next: ReceiptCursor | null } {
+    const rows = this.#receipts.all(index, row, limit) as [...ReceiptRow, number, number][]
     const last = rows.at(-1)
     return {
       marks: rows.map(([channelNo, personNo, delivered, read]) => [channelNo, personNo, delivered, read]),
@@ -237,9 +237,9 @@ export class Feed {
   }
 
   /** All marks of a channel's members. */
-  marksOf(channelNo: number): MarkRow[] {
+  receiptsOf(channelNo: number): ReceiptRow[] {
     const members = this.#directory.channelsByNo.get(channelNo)?.members.keys() ?? []
-    return this.#marksOf.all(channelNo, JSON.stringify([...members])) as MarkRow[]
+    return this.#receiptsOf.all(channelNo, JSON.stringify([...members])) as ReceiptRow[]
   }
 
   /** Branches of the past after one that the edge has, with that one; all if it has none of them. */

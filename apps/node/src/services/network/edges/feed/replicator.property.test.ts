@@ -49,7 +49,7 @@ function shared(machine: TestMachine): unknown {
 }
 
 /** An outgoing webhook's initial position has no log index, so it is not replicated. Only the core delivers webhooks. */
-const marksOfMembers = (core: TestMachine, machine: TestMachine) =>
+const receiptsOfMembers = (core: TestMachine, machine: TestMachine) =>
   [...core.machine.directory.channels.values()].flatMap(({ no, members }) =>
     [...members.keys()]
       .filter((personNo) => !core.machine.directory.peopleByNo.get(personNo)?.pushTo)
@@ -100,7 +100,7 @@ test('after any history, and cuts at any frame, an edge has what home has', () =
       edge.cut()
       edge.follow(10_000, String(version))
       expect(shared(edge.machine)).toEqual(shared(core))
-      expect(marksOfMembers(core, edge.machine)).toEqual(marksOfMembers(core, core))
+      expect(receiptsOfMembers(core, edge.machine)).toEqual(receiptsOfMembers(core, core))
     }),
     { numRuns: cases(100) },
   )

@@ -5,26 +5,26 @@ import type { Log } from '../../../../log/log.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import type { ChannelRecord, Directory, EdgeRecord } from '../../../../state/directory.ts'
 import { isInScope } from '../../../../state/edge-scope.ts'
-import type { MovedMark } from '../../../../state/effects.ts'
+import type { MovedReceipt } from '../../../../state/effects.ts'
 import { channelNoOf, seqOf } from '../../../../state/keys.ts'
-import type { MarkRow } from '../../../../state/mark-row.ts'
+import type { ReceiptRow } from '../../../../state/receipt-row.ts'
 import { keyOf } from '../../../../state/record-key.ts'
 import { scopeOf } from '../../../../state/settings/table.ts'
 import type { LostAtEdge } from '../../../messaging/messages/lost-entries.ts'
 import { SitePrograms, type SiteProgramsOptions } from '../../../messaging/tokens/site-programs.ts'
 import { AlarmRecords, isAlarmKind } from './alarm-records.ts'
 import { ChannelCursors } from './channel-cursors.ts'
-import type { Change, Feed, MarkPlace } from './feed.ts'
+import type { Change, Feed, ReceiptCursor } from './feed.ts'
 import { LinkSessions } from './link-sessions.ts'
 import { MemberDeltas } from './member-deltas.ts'
 import { ProfileFeed } from './profile-feed.ts'
 
 /** In one frame: reading them stops everybody else at this node. */
 const mostRecords = 200
-const mostMarks = 1000
+const maxReceipts = 1000
 /** What one takes on the line, compressed: about so many bytes, for frames that have little room. */
 const recordBytes = 60
-const markBytes = 5
+const receiptBytes = 5
 /** Text becomes smaller by this on the line. */
 const compression = 2
 const dayMs = 86_400_000
@@ -81,9 +81,9 @@ export class Replicator {
   #owesIndex = false
   /** Ranges of entries that changed although no newer one says so. */
   readonly #again: string[] = []
-  readonly #marks = new Map<string, MarkRow>()
+  readonly #receipts = new Map<string, ReceiptRow>()
   /** Where the marks go on that moved while the edge was away; null: it has them. */
-  #marksAfter: MarkPlace | null = null
+  #receiptsAfter: ReceiptCursor | null = null
   /** Numbers of channels whose marks the edge lacks. */
   #unmarked: number[] = []
   #answers: { answer: Answer; about: About }[] = []
@@ -121,7 +121,7 @@ export class Replicator {
     this.#looked = { at: clock.now(), before: isNew ? clock.now() : (place.at ?? 0) }
     this.#since = Math.max(0, since)
     this.#due = isKnown ? feed.due(since, log.index) : feed.everything()
-    this.#marksAfter = { index: since + 1, row: 0 }
+    this.#receiptsAfter = { index: since + 1, row: 0 }
     const due = new Set(this.#due.map(({ id }) => id))
     this.sessions.begin(place, directory)
     for (const session of directory.sessions.values()) {
@@ -190,10 +190,10 @@ export class Replicator {
     this.#looked = { at: Math.min(this.#looked.at, at), before: Math.min(this.#looked.before, at) }
   }
 
-  moved(marks: readonly MovedMark[]): void {
-    for (const { channelNo, personNo, delivered, read } of marks)
+  moved(receipts: readonly MovedReceipt[]): void {
+    for (const { channelNo, personNo, delivered, read } of receipts)
       if (this.has(channelNo))
-        this.#marks.set(`${channelNo} ${personNo}`, [channelNo, personNo, delivered, read])
+        this.#receipts.set(`${channelNo} ${personNo}`, [channelNo, personNo, delivered, read])
   }
 
   answer(answer: Answer, about: About): void {
@@ -202,7 +202,7 @@ export class Replicator {
 
   /** What is to be said now of a class, in about so many bytes; null: nothing. */
   next(kind: LineClass, room: number): StateFrame | null {
-    if (kind === 'marks') return this.#moreMarks(room)
+    if (kind === 'marks') return this.#moreReceipts(room)
     const { clock } = this.#o
     if (kind === 'files') return this.#morePictures()
     if (kind === 'urgent' && !this.#entries.hasUrgent) return null
@@ -230,7 +230,8 @@ export class Replicator {
     }
     if (Object.keys(frame).length === 2 && !continues) return null
     // With something else they cost little.
-    if (this.#marks.size > 0 && this.edge?.line.hourlyKb.marks === null) frame.marks = this.#movedMarks()
+    if (this.#receipts.size > 0 && this.edge?.line.hourlyKb.marks === null)
+      frame.marks = this.#movedReceipts()
     return { ...frame, index: this.#wholeIndex() }
   }
 
@@ -262,7 +263,7 @@ export class Replicator {
 
   /** What the next line goes on from: while the edge lacks marks of before, it does not move. */
   #wholeIndex(): number {
-    this.#owesIndex = this.#marksAfter !== null || this.#unmarked.length > 0
+    this.#owesIndex = this.#receiptsAfter !== null || this.#unmarked.length > 0
     if (!this.#owesIndex) this.#since = this.#until
     return this.#since
   }
@@ -278,33 +279,37 @@ export class Replicator {
     }
   }
 
-  #moreMarks(room: number): StateFrame | null {
-    const marks = this.#marksOfBefore(Math.min(mostMarks, Math.ceil(room / markBytes)))
-    if (marks.length === 0) marks.push(...this.#movedMarks())
-    const frame: StateFrame = { t: 'state', at: this.#o.clock.now(), ...(marks.length > 0 && { marks }) }
-    if (this.#due.length > 0) return marks.length > 0 ? frame : null
-    return marks.length > 0 || this.#owesIndex ? { ...frame, index: this.#wholeIndex() } : null
+  #moreReceipts(room: number): StateFrame | null {
+    const receipts = this.#previousReceipts(Math.min(maxReceipts, Math.ceil(room / receiptBytes)))
+    if (receipts.length === 0) receipts.push(...this.#movedReceipts())
+    const frame: StateFrame = {
+      t: 'state',
+      at: this.#o.clock.now(),
+      ...(receipts.length > 0 && { marks: receipts }),
+    }
+    if (this.#due.length > 0) return receipts.length > 0 ? frame : null
+    return receipts.length > 0 || this.#owesIndex ? { ...frame, index: this.#wholeIndex() } : null
   }
 
-  #movedMarks(): MarkRow[] {
-    const marks = [...this.#marks.values()]
-    this.#marks.clear()
-    return marks
+  #movedReceipts(): ReceiptRow[] {
+    const receipts = [...this.#receipts.values()]
+    this.#receipts.clear()
+    return receipts
   }
 
   /** Those that moved while the edge was away, and of channels that are new there. */
-  #marksOfBefore(limit: number): MarkRow[] {
+  #previousReceipts(limit: number): ReceiptRow[] {
     const { feed } = this.#o
-    while (this.#marksAfter !== null) {
-      const { marks, next } = feed.marks(this.#marksAfter, limit)
-      this.#marksAfter = next
-      const known = marks.filter(([channelNo]) => this.has(channelNo))
+    while (this.#receiptsAfter !== null) {
+      const { marks: receipts, next } = feed.marks(this.#receiptsAfter, limit)
+      this.#receiptsAfter = next
+      const known = receipts.filter(([channelNo]) => this.has(channelNo))
       if (known.length > 0) return known
     }
-    const marks: MarkRow[] = []
-    while (this.#unmarked.length > 0 && marks.length < limit)
-      marks.push(...feed.marksOf(this.#unmarked.shift() ?? 0))
-    return marks
+    const receipts: ReceiptRow[] = []
+    while (this.#unmarked.length > 0 && receipts.length < limit)
+      receipts.push(...feed.receiptsOf(this.#unmarked.shift() ?? 0))
+    return receipts
   }
 
   /** An answer is heard after the entry that it is about, unless that has to wait for another hour. */

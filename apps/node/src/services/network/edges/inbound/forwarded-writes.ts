@@ -20,7 +20,6 @@ import type {
 } from '../../../../state/directory.ts'
 import { retentionDaysOf } from '../../../../state/facility-settings.ts'
 import { isProvisional } from '../../../../state/keys.ts'
-import type { MarkRow } from '../../../../state/mark-row.ts'
 import { deviceSession } from '../../../../state/newest-token.ts'
 import { nodeTextData } from '../../../../state/node-text-data.ts'
 import {
@@ -31,6 +30,7 @@ import {
   operationOf,
 } from '../../../../state/operations/codec.ts'
 import { isPagerOperation, isPagerSession } from '../../../../state/pager-session.ts'
+import type { ReceiptRow } from '../../../../state/receipt-row.ts'
 import { hasRingingRule } from '../../../../state/site-alert-rules.ts'
 import { everyone } from '../../../identity/auth/revalidation.ts'
 import type { SessionGuard } from '../../../identity/auth/session-guard.ts'
@@ -197,9 +197,9 @@ export class ForwardedWrites {
     }
   }
 
-  mark(marks: readonly MarkRow[]): void {
+  mark(receipts: readonly ReceiptRow[]): void {
     const { directory, conversations, has } = this.#o
-    for (const [channelNo, personNo, delivered, read] of marks) {
+    for (const [channelNo, personNo, delivered, read] of receipts) {
       const speaker = this.#speakers.get(personNo)
       const channel = directory.channelsByNo.get(channelNo)
       if (speaker && channel && isMember(channel, personNo) && has(channelNo))

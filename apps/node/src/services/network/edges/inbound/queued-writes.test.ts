@@ -41,7 +41,7 @@ async function startSite() {
   const conversations = new Conversations({
     ...{ log, directory, db: core.db, refusal: () => null, audience: () => 0, spread: () => nextTurn() },
     ...{ budgets: { spend: () => {} }, clock: { monotonic: () => 0 }, metrics: { messageStored: () => {} } },
-    ...{ views: { mark: () => null }, marks: { mark: () => {} } },
+    ...{ views: { mark: () => null }, receipts: { mark: () => {} } },
   } as unknown as ConversationsOptions)
   const sessions = {
     find: async (id: string) => ({ id, deviceId: null }),

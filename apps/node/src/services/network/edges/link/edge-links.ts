@@ -152,7 +152,7 @@ export class EdgeLinks implements Part {
           for (const { channelNo, isUrgent } of written) follower.written(channelNo, isUrgent)
       },
       marks: (all) => {
-        for (const { follower } of lines()) for (const { marks } of all) follower.moved(marks)
+        for (const { follower } of lines()) for (const { marks: receipts } of all) follower.moved(receipts)
       },
       node: () => this.#relays.changed(),
       edge: (ids) => {

@@ -1,17 +1,17 @@
 import type { Log } from '../../../log/log.ts'
-import { commandTypes, type MarksCommand } from '../../../state/commands.ts'
-import type { MarkRow } from '../../../state/mark-row.ts'
+import { commandTypes, type ReceiptsCommand } from '../../../state/commands.ts'
+import type { ReceiptRow } from '../../../state/receipt-row.ts'
 
 /** Marks gather for so long before they become one command. */
 const collectMs = 200
 /** Marks in one command. */
-const maxMarks = 500
+const maxReceipts = 500
 
 /** Delivered and read marks are high-water marks, so only the highest of a moment is worth a command. */
-export class MarkCollector {
+export class ReceiptCollector {
   readonly name = 'marks'
   private readonly log: Log
-  private readonly marks = new Map<string, MarkRow>()
+  private readonly receipts = new Map<string, ReceiptRow>()
   private timer: NodeJS.Timeout | null = null
 
   constructor(log: Log) {
@@ -20,8 +20,8 @@ export class MarkCollector {
 
   mark(channelNo: number, personNo: number, delivered: number, read: number): void {
     const key = `${channelNo}:${personNo}`
-    const held = this.marks.get(key)
-    this.marks.set(key, [
+    const held = this.receipts.get(key)
+    this.receipts.set(key, [
       channelNo,
       personNo,
       Math.max(delivered, held?.[2] ?? 0),
@@ -37,10 +37,10 @@ export class MarkCollector {
   flush(): void {
     if (this.timer) clearTimeout(this.timer)
     this.timer = null
-    const all = [...this.marks.values()]
-    this.marks.clear()
-    for (let i = 0; i < all.length; i += maxMarks) {
-      const command: MarksCommand = [commandTypes.marks, all.slice(i, i + maxMarks)]
+    const all = [...this.receipts.values()]
+    this.receipts.clear()
+    for (let i = 0; i < all.length; i += maxReceipts) {
+      const command: ReceiptsCommand = [commandTypes.marks, all.slice(i, i + maxReceipts)]
       try {
         // A mark that is lost comes again with the next message, so its settle needs no answer.
         this.log.propose(JSON.stringify(command), () => {})

@@ -11,7 +11,7 @@ type Update = (change: (state: LiveState) => LiveState) => void
 export const waitsForReading = ({ data }: Pick<Entry, 'data'>): boolean =>
   !data?.ack && !data?.repeats && !data?.silenced
 
-export class ReadMarks {
+export class ReadReceipts {
   readonly #client: Client
   readonly #state: () => LiveState
   readonly #update: Update

@@ -7,7 +7,7 @@ interface HighWater {
   read: number
 }
 
-export interface MarksOptions {
+export interface ReceiptsOptions {
   /** Whether the connection takes frames now. */
   isOpen: () => boolean
   write: (frame: MarkFrame) => void
@@ -17,23 +17,23 @@ export interface MarksOptions {
  * Delivered and read marks as high-water numbers: only the newest of each channel is sent, a moment later together with others, and after
  * a reconnect only what the node does not have yet.
  */
-export class Marks {
+export class Receipts {
   readonly #own = new Map<string, HighWater>()
   readonly #sent = new Map<string, HighWater>()
   readonly #dirty = new Set<string>()
 
-  readonly #o: MarksOptions
+  readonly #o: ReceiptsOptions
   #timer: ReturnType<typeof setTimeout> | undefined
 
-  constructor(options: MarksOptions) {
+  constructor(options: ReceiptsOptions) {
     this.#o = options
   }
 
-  note(channel: string, marks: { delivered?: number; read?: number }): void {
+  note(channel: string, receipts: { delivered?: number; read?: number }): void {
     const own = this.#own.get(channel) ?? { delivered: 0, read: 0 }
-    const read = Math.max(own.read, marks.read ?? 0)
+    const read = Math.max(own.read, receipts.read ?? 0)
     // What was read was delivered.
-    const delivered = Math.max(own.delivered, marks.delivered ?? 0, read)
+    const delivered = Math.max(own.delivered, receipts.delivered ?? 0, read)
     this.#own.set(channel, { delivered, read })
     const sent = this.#sent.get(channel)
     if (sent && sent.delivered >= delivered && sent.read >= read) return

@@ -1,2 +1,0 @@
-/** channelNo, personNo, delivered, read */
-export type MarkRow = [number, number, number, number]

@@ -1,0 +1,2 @@
+/** channelNo, personNo, delivered, read */
+export type ReceiptRow = [number, number, number, number]
