@@ -84,8 +84,8 @@ it('Kubernetes’ types know every field of the manifests; a misspelt one and a 
   const good = Object.entries({ ...variants, gateways, devices }).map(
     async ([name, flags]) => [name, await render(flags)] as const,
   )
-  const said = await typeErrors(folder, { ...Object.fromEntries(await Promise.all(good)), misspelt, wrong })
-  const errors = said.split('\n').filter((line) => /^\S/.test(line))
+  const output = await typeErrors(folder, { ...Object.fromEntries(await Promise.all(good)), misspelt, wrong })
+  const errors = output.split('\n').filter((line) => /^\S/.test(line))
   expect(errors).toEqual([
     expect.stringMatching(/misspelt\.ts.*imagePulPolicy/),
     expect.stringMatching(/wrong\.ts.*'string' is not assignable to type 'number'/),
@@ -94,8 +94,8 @@ it('Kubernetes’ types know every field of the manifests; a misspelt one and a 
 
 describe.each(Object.entries(variants))('the chart with the values "%s"', (_, flags) => {
   it('passes lint --strict', async () => {
-    const said = await must([helm, 'lint', '--strict', chart, ...image, ...flags])
-    expect(said).toContain('0 chart(s) failed')
+    const output = await must([helm, 'lint', '--strict', chart, ...image, ...flags])
+    expect(output).toContain('0 chart(s) failed')
   })
 
   it('renders manifests that Kubernetes’ own schemas take', async () => {

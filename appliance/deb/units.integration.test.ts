@@ -17,8 +17,8 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true, force: true }))
 
 async function exposure(unit: string): Promise<number> {
-  const said = await must(['systemd-analyze', 'security', '--offline=true', '--no-pager', unit])
-  return Number(/Overall exposure level for \S+: ([\d.]+)/.exec(said)?.[1])
+  const output = await must(['systemd-analyze', 'security', '--offline=true', '--no-pager', unit])
+  return Number(/Overall exposure level for \S+: ([\d.]+)/.exec(output)?.[1])
 }
 
 it('the service is closed as far as Node and etcd allow', async () => {

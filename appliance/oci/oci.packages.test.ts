@@ -109,8 +109,8 @@ describe.each<Runtime>(['runc', 'crun'])('run by podman with %s, read-only and w
     const names = ['--facility', 'Port of Kaldvik', '--node', 'kaldvik-1', '--admin', 'ingrid']
     const init = ['init', '--data', '/data', ...names, '--admin-password-file', secret]
     const mount = ['--volume', `${file}:${secret}:ro`]
-    const said = await podman.once(image(), runtime, [...volume, ...mount], init)
-    const fingerprint = /CA fingerprint:\s+(\S+)/.exec(said)?.[1] ?? ''
+    const output = await podman.once(image(), runtime, [...volume, ...mount], init)
+    const fingerprint = /CA fingerprint:\s+(\S+)/.exec(output)?.[1] ?? ''
 
     await podman.start(name, image(), runtime, volume)
     await serves()
@@ -124,7 +124,7 @@ describe.each<Runtime>(['runc', 'crun'])('run by podman with %s, read-only and w
     await login(fingerprint)
     expect(await holdfast(['tail', 'traffic', '--since', '0', '--no-follow'])).toContain('Aurelia Star abeam')
     const environment = await podman.must(['inspect', name], { runtime })
-    for (const text of [await logs(), environment, said]) expect(text).not.toContain(password)
+    for (const text of [await logs(), environment, output]) expect(text).not.toContain(password)
     expect(await logs()).not.toContain('Set-up code')
     await podman.must(['kill', '--signal', 'KILL', name], { runtime })
     await podman.must(['start', name], { runtime })
@@ -178,12 +178,12 @@ describe('a bundle, opened by the image that runs', () => {
     const bundle = join(to, `releases/holdfast-${releases.next}.raucb`)
     const out = join(place, 'out')
     const flags = ['--to', out, '--load', 'podman', '--release-root', vendor]
-    const said = await run([join(repoRoot, 'bin/holdfast'), 'update', 'unpack', bundle, ...flags], { env })
-    expect([said.code, said.stderr]).toEqual([
+    const output = await run([join(repoRoot, 'bin/holdfast'), 'update', 'unpack', bundle, ...flags], { env })
+    expect([output.code, output.stderr]).toEqual([
       0,
       expect.stringContaining('Loaded image: localhost/holdfast:'),
     ])
-    expect(said.stdout).not.toContain('podman load')
+    expect(output.stdout).not.toContain('podman load')
     const [image] = JSON.parse(
       await must(['podman', 'image', 'inspect', `localhost/holdfast@${digest}`], { env }),
     )
@@ -224,8 +224,10 @@ describe('three nodes, as appliance/compose/cluster.yaml has them', () => {
     const inside = ['exec', '--interactive', '--env', 'XDG_CONFIG_HOME=/tmp', name, 'holdfast']
     const { code, stdout, stderr } = await podman.run([...inside, ...args], { input })
     if (code === 0) return stdout
-    const said = await podman.run(['logs', '--tail', '20', name])
-    throw new Error(`${name}: ${args.join(' ')} ended with ${code}: ${stderr}\n${said.stdout}${said.stderr}`)
+    const output = await podman.run(['logs', '--tail', '20', name])
+    throw new Error(
+      `${name}: ${args.join(' ')} ended with ${code}: ${stderr}\n${output.stdout}${output.stderr}`,
+    )
   }
   const login = (name: Name) => {
     const who = ['--url', 'https://127.0.0.1:7443', '--user', 'ingrid', '--password-file', '-']
@@ -262,13 +264,13 @@ describe('three nodes, as appliance/compose/cluster.yaml has them', () => {
       ])
     const secret = '/run/secrets/admin-password'
     const facility = ['--facility', 'Port of Kaldvik', '--node', 'holdfast-1', '--admin', 'ingrid']
-    const said = await podman.once(
+    const output = await podman.once(
       image,
       runtime,
       [...volume('holdfast-1'), ...variables('holdfast-1'), '--volume', `${file}:${secret}:ro`],
       ['init', '--data', '/data', ...facility, '--admin-password-file', secret],
     )
-    fingerprint = /CA fingerprint:\s+(\S+)/.exec(said)?.[1] ?? ''
+    fingerprint = /CA fingerprint:\s+(\S+)/.exec(output)?.[1] ?? ''
     const known = lan.hosts.flatMap(({ name, address }) => ['--add-host', `${name}:${address}`])
     for (const { name, network } of lan.hosts) {
       const own = ['--hostname', services[name].hostname, '--network', network]
@@ -321,7 +323,7 @@ describe('three nodes, as appliance/compose/cluster.yaml has them', () => {
     for (const name of names) await serves(name)
     await login('holdfast-2')
     const text = await messages('holdfast-2')
-    for (const said of ['said to a single node', 'said to a cluster', 'said without the first'])
-      expect(text.split(said)).toHaveLength(2)
+    for (const output of ['said to a single node', 'said to a cluster', 'said without the first'])
+      expect(text.split(output)).toHaveLength(2)
   })
 })

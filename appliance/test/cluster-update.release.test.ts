@@ -38,9 +38,9 @@ test('three machines are updated under load: no send fails, no message is lost, 
     using quorum = watchQuorum(cluster)
     const patient = new CommandLine(machines[0]!, join(folder, 'client'), updateMs)
     const startedAt = performance.now()
-    const said = await patient.run('update', 'cluster', join(folder, `holdfast-${releases.next}.raucb`))
+    const output = await patient.run('update', 'cluster', join(folder, `holdfast-${releases.next}.raucb`))
     const seconds = (performance.now() - startedAt) / 1000
-    expect(said).toContain(`All nodes are running ${releases.next}.`)
+    expect(output).toContain(`All nodes are running ${releases.next}.`)
     // A node admits clients before it prints the confirmation.
     for (const vm of machines)
       await expect

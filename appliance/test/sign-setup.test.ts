@@ -29,10 +29,10 @@ beforeEach(() => {
 })
 
 /** @returns the exit code, and what it said of the failure; without a folder for keys there are none */
-function sign(setup: string, out: string, keys = ''): { status: number | null; said: string } {
+function sign(setup: string, out: string, keys = ''): { status: number | null; output: string } {
   const words = ['--input-type=module', '--eval', program, keys, setup, out]
   const { status, stderr } = spawnSync(process.execPath, words, { cwd: repoRoot, encoding: 'utf8' })
-  return { status, said: stderr }
+  return { status, output: stderr }
 }
 
 it('a signed set-up, which holds a password, is its owner’s to read, also in place of an older file', async () => {
@@ -54,16 +54,16 @@ it('what the machine would refuse is not signed, and an older file stays', () =>
   const [setup, out] = ['setup.json', 'holdfast-setup.p7s'].map((name) => join(folder, name))
   writeFileSync(out!, 'older')
   writeFileSync(setup!, good.replace('owner', 'oner'))
-  const { status, said } = sign(setup!, out!)
+  const { status, output } = sign(setup!, out!)
   expect(status).not.toBe(0)
-  expect(said).toMatch(/Nothing was signed\. The set-up in .*setup\.json is not valid at owner/)
+  expect(output).toMatch(/Nothing was signed\. The set-up in .*setup\.json is not valid at owner/)
   expect(readFileSync(out!, 'utf8')).toBe('older')
 })
 
 it('the set-up itself is not written over', () => {
   const setup = join(folder, 'setup.json')
   writeFileSync(setup, good)
-  expect(sign(setup, setup).said).toContain('is the input file')
+  expect(sign(setup, setup).output).toContain('is the input file')
   expect(readFileSync(setup, 'utf8')).toBe(good)
 })
 
@@ -74,5 +74,5 @@ it.each([
 ])('regression: a code that no node can join with is not signed: %s', (prefix, why) => {
   const setup = join(folder, 'setup.json')
   writeFileSync(setup, JSON.stringify({ join: prefix + 'a'.repeat(100), nodeName: 'kaldvik-2' }))
-  expect(sign(setup, join(folder, 'out')).said).toContain(why)
+  expect(sign(setup, join(folder, 'out')).output).toContain(why)
 })

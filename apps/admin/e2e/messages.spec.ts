@@ -171,9 +171,11 @@ test('a person who was away finds the unread line, reads upwards page by page, a
   // The button stands below what is read, never on it.
   const newest = ben.page.getByRole('button', { name: 'Jump to latest' })
   await resize(ben.page, { width: 400, height: 800 })
-  const talkBox = await ben.page.locator('[class*="scroller"]').boundingBox()
+  const conversationBox = await ben.page.locator('[class*="scroller"]').boundingBox()
   const buttonBox = await newest.boundingBox()
-  expect(buttonBox?.y).toBeGreaterThanOrEqual((talkBox?.y ?? 0) + (talkBox?.height ?? Number.NaN))
+  expect(buttonBox?.y).toBeGreaterThanOrEqual(
+    (conversationBox?.y ?? 0) + (conversationBox?.height ?? Number.NaN),
+  )
   await resize(ben.page, { width: 1280, height: 720 })
   await newest.click()
   await expect(message(ben.page, 'Reading 150 of the gauge')).toBeInViewport()

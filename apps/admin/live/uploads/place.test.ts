@@ -105,10 +105,10 @@ test.each([
   ['XMP', heif(withoutAny, xmp)],
 ])('a HEIC picture loses the place that %s tells; pixels stay where they are', (_, picture) => {
   const [cleaned] = withoutPlaceInHeif(picture) ?? []
-  const said = new TextDecoder('latin1').decode(cleaned)
+  const output = new TextDecoder('latin1').decode(cleaned)
   expect(cleaned).toHaveLength(picture.length)
-  expect(said.indexOf('pixels')).toBe(new TextDecoder('latin1').decode(picture).indexOf('pixels'))
-  expect(said).not.toMatch(/GPS|MM\0\*/)
+  expect(output.indexOf('pixels')).toBe(new TextDecoder('latin1').decode(picture).indexOf('pixels'))
+  expect(output).not.toMatch(/GPS|MM\0\*/)
 })
 
 test('a HEIC picture that tells no place stays as it is', () => {

@@ -280,7 +280,7 @@ const alerts = [
 ] as const
 
 /** Between two people. */
-export const directTalk = [
+export const directChats = [
   ['a Do you have a moment at {time}?', 'b Yes, come up.', 'a> Bringing the plan for berth {berth}.'],
   ['a {vessel} again without pilot card. I write to the agent.', 'b Please do, third time.'],
   ['a Can you take my watch on Friday?', 'b If you take mine on Sunday.', 'a> Deal.'],
@@ -294,7 +294,7 @@ export const directTalk = [
 export type Conversation = readonly string[]
 
 /** By channel. What the weather mast says is made from numbers, see wording.ts. */
-export const talk: Readonly<Record<string, readonly Conversation[]>> = {
+export const channelConversations: Readonly<Record<string, readonly Conversation[]>> = {
   traffic,
   pilotage,
   tugs,

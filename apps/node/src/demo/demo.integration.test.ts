@@ -151,8 +151,8 @@ it('shows a healthy site with its history, images, live talk and an alarm to try
     const faults = await api.alarms.faults.query({ channels: [await demo.channelId(equipmentChannel)] })
     expect(faults.counts).toMatchObject({ ringing: 0, taken: 0, cleared: 0 })
 
-    const said = await demo.firstText()
-    expect(said.from).not.toBe((await api.auth.me.query()).personId)
+    const output = await demo.firstText()
+    expect(output.from).not.toBe((await api.auth.me.query()).personId)
     const { roles } = await api.duty.list.query()
     expect(roles).toMatchObject(Array(5).fill({ people: [expect.any(String)], warnings: [] }))
     expect((await api.silences.list.query()).silences).toHaveLength(1)

@@ -9,11 +9,11 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Matcher } from '../services/alarms/rules/match.ts'
 import { checkPassword } from '../trust/password-rules.ts'
-import { directTalk, talk } from './conversations.ts'
+import { channelConversations, directChats } from './conversations.ts'
 import { equipment } from './equipment.ts'
 import { channels, demoPassword, directs, facilityName, groups, otherDevices, people } from './facility.ts'
+import { authorsOf } from './history/chat-history.ts'
 import { deciderOf } from './history/people-history.ts'
-import { speakersOf } from './history/talk-history.ts'
 import { Canvas } from './images/canvas.ts'
 import { berthPlan, tideChart } from './images/charts.ts'
 import { containerDoors, containerSide } from './images/container.ts'
@@ -21,7 +21,7 @@ import { harbour } from './images/harbour.ts'
 import { misspelt, seededRandom, spoken, weatherReport } from './wording.ts'
 
 const names = new Set(people.map((person) => person.name))
-const every = [...Object.values(talk).flat(), ...directTalk]
+const every = [...Object.values(channelConversations).flat(), ...directChats]
 
 describe('the facility', () => {
   it('names only people and groups that it has, each once', () => {
@@ -51,8 +51,8 @@ describe('the facility', () => {
 
   it('lets only those talk whose role may', () => {
     const roleOf = new Map(people.map((person) => [person.name, person.role]))
-    const speakers = [...channels.flatMap(speakersOf), ...directs.flat()]
-    expect(speakers.filter((name) => !allowed('frame.send', roleOf.get(name) ?? null))).toEqual([])
+    const authors = [...channels.flatMap(authorsOf), ...directs.flat()]
+    expect(authors.filter((name) => !allowed('frame.send', roleOf.get(name) ?? null))).toEqual([])
   })
 
   it('has somebody else decide about every device, however the seed falls', () => {
@@ -70,7 +70,9 @@ describe('the facility', () => {
   })
 
   it('has something to say in every channel of people', () => {
-    expect(channels.filter((channel) => channel.weight > 0 && !talk[channel.name])).toEqual([])
+    expect(channels.filter((channel) => channel.weight > 0 && !channelConversations[channel.name])).toEqual(
+      [],
+    )
   })
 })
 
@@ -130,7 +132,7 @@ describe('what is said', () => {
     const vessel = once[0]?.text.split(' at berth')[0]
     expect(once[1]?.text.startsWith(`${vessel} and `)).toBe(true)
     expect(once[1]?.text).not.toBe(`${vessel} and ${vessel}`)
-    expect(once[1]).toMatchObject({ speaker: 'b', priority: 'high', answersLineBefore: true })
+    expect(once[1]).toMatchObject({ author: 'b', priority: 'high', answersLineBefore: true })
   })
 
   it('names a line that it cannot read, and a blank that it does not know', () => {

@@ -28,7 +28,7 @@ export function pick<T>(random: Random, items: readonly T[]): T {
 
 export interface Line {
   /** Letter of the speaker. */
-  speaker: string
+  author: string
   text: string
   priority: Priority
   answersLineBefore: boolean
@@ -92,9 +92,9 @@ export function spoken(conversation: Conversation, random: Random): Line[] {
   return conversation.map((text) => {
     const parts = linePattern.exec(text)
     if (parts === null) throw new Error(`This line has no speaker: ${text}`)
-    const [, speaker = '', answers, receipts = '', words = ''] = parts
+    const [, author = '', answers, receipts = '', words = ''] = parts
     return {
-      speaker,
+      author,
       text: words.replaceAll(/\{(\w+)\}/g, (_, name: string) => fill(name)),
       priority: priorities[receipts.length] ?? 'normal',
       answersLineBefore: answers === '>',

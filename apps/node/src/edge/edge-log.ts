@@ -72,7 +72,7 @@ export class EdgeLog implements Log {
   readonly stages = new StageTimes()
   readonly peers = new LinkPeers((kind, payload) => {
     if (this.#status.isLive())
-      this.#line.said.tell({ t: 'tell', kind, payload }, { isUrgent: kind === heartbeatsKind })
+      this.#line.sendQueue.tell({ t: 'tell', kind, payload }, { isUrgent: kind === heartbeatsKind })
   })
   readonly carried: CourierFrames
   readonly offline: OfflineSessions
@@ -125,10 +125,10 @@ export class EdgeLog implements Log {
       onCut: () => this.#cut(),
       onRefused: (reason) => this.#refuse(reason),
     })
-    this.#line.said.told.onStale = () => this.peers.opened()
+    this.#line.sendQueue.told.onStale = () => this.peers.opened()
     const requests = new CoreRequests({ link: this.#line, credentials: this.#credentials, quota, isLive })
     this.requests = requests
-    this.#receipts = new Receipts({ store, requests, queue: this.#line.said, isLive, tell })
+    this.#receipts = new Receipts({ store, requests, queue: this.#line.sendQueue, isLive, tell })
     this.offline = new OfflineSessions({
       store,
       clock,
@@ -290,7 +290,7 @@ export class EdgeLog implements Log {
   replier(): (kind: string, payload: unknown, options?: TellOptions) => void {
     const isConnected = this.#status.watchConnection()
     return (kind, payload, options) => {
-      if (isConnected()) this.#line.said.tell({ t: 'tell', kind, payload }, options)
+      if (isConnected()) this.#line.sendQueue.tell({ t: 'tell', kind, payload }, options)
     }
   }
 

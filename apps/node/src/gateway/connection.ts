@@ -54,7 +54,7 @@ export class Connection {
   /** Whether it gets what is written in the person's channels; an auditor does not, nor a program that may only post. */
   listens = false
   /** The protocol is for talk: policy may demand the proof of a device. */
-  readonly talks = true
+  readonly isChat = true
   /** Number of the edge node through which it comes. */
   edge: number | undefined
   /** On which branch of the past the client keeps its places. */

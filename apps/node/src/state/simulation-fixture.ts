@@ -30,7 +30,7 @@ export function randomFrom(seed: number): (below: number) => number {
 }
 
 /** A message as its sender gives it. */
-export interface Said {
+export interface SentMessage {
   channel: number
   person: number
   id: string
@@ -73,9 +73,9 @@ class SimulatedNode {
   /** Of epochs that are over: they may still arrive. */
   late: Flight[] = []
   /** Sequences that its senders were told, in the order of their commands. */
-  acknowledged: { said: Said; seq: number }[] = []
+  acknowledged: { sent: SentMessage; seq: number }[] = []
   /** Commands of the batches of this epoch, by number. */
-  pending = new Map<number, Said[]>()
+  pending = new Map<number, SentMessage[]>()
 
   constructor(id: string, image: Buffer) {
     this.id = id
@@ -116,7 +116,7 @@ export class Simulation implements Disposable {
   private readonly versions = new Map<string, number>()
   private revision = 0
   private begins = 0
-  private readonly said: Said[] = []
+  private readonly sent: SentMessage[] = []
   private time = beginsAt
 
   constructor(seed: number, image: Buffer, size = 3) {
@@ -164,10 +164,10 @@ export class Simulation implements Disposable {
     }
     if (node.flights.length >= onTheWay) return
     node.numbers += 1
-    const said: Said[] = []
+    const sent: SentMessage[] = []
     const commands = Array.from({ length: 1 + this.random(4) }, () => {
       const message = this.message()
-      said.push(message)
+      sent.push(message)
       return JSON.stringify([0, message.channel, message.person, message.id, 'x', 0, null])
     })
     this.time += this.random(5)
@@ -180,21 +180,21 @@ export class Simulation implements Disposable {
         commands.push(JSON.stringify(each))
     }
     const text = encodeBatch(node.id, node.numbers, at, commands, node.epoch)
-    node.pending.set(node.numbers, said)
+    node.pending.set(node.numbers, sent)
     node.flights.push({ no: node.numbers, text, copies: 1 + (this.random(4) === 0 ? 1 + this.random(2) : 0) })
   }
 
   /** Now and then a sender says the same again, at this node or another; or uses an id for something else. */
-  private message(): Said {
-    const before = this.said[this.random(this.said.length + 1)]
+  private message(): SentMessage {
+    const before = this.sent[this.random(this.sent.length + 1)]
     if (before !== undefined && this.random(5) === 0)
       return this.random(3) === 0 ? { ...before, channel: 1 + this.random(channels) } : before
     const message = {
       channel: 1 + this.random(channels),
       person: 1 + this.random(people),
-      id: `s${this.said.length}`,
+      id: `s${this.sent.length}`,
     }
-    this.said.push(message)
+    this.sent.push(message)
     return message
   }
 
@@ -236,11 +236,11 @@ export class Simulation implements Disposable {
     for (const { batch, outcomes } of batches) {
       if (batch.o !== node.id || batch.e !== node.epoch) continue
       node.flights = node.flights.filter((flight) => flight.no !== batch.n || flight.copies > 0)
-      for (const [i, said] of (node.pending.get(batch.n) ?? []).entries()) {
+      for (const [i, sent] of (node.pending.get(batch.n) ?? []).entries()) {
         const outcome = outcomes[i]
-        if (typeof outcome === 'number') node.acknowledged.push({ said, seq: outcome })
+        if (typeof outcome === 'number') node.acknowledged.push({ sent, seq: outcome })
         else if (outcome !== undefined && 'value' in outcome)
-          node.acknowledged.push({ said, seq: (outcome.value as { seq: number }).seq })
+          node.acknowledged.push({ sent, seq: (outcome.value as { seq: number }).seq })
       }
       node.pending.delete(batch.n)
     }

@@ -4,7 +4,7 @@
  */
 import type { Batch } from './commands.ts'
 import type { LogEntry } from './sequencer.ts'
-import type { Said } from './simulation-fixture.ts'
+import type { SentMessage } from './simulation-fixture.ts'
 
 export interface ModelState {
   batches: number
@@ -59,12 +59,12 @@ function* inOrder(written: readonly LogEntry[]): Generator<Batch> {
 /** An answer to a sender that was wrong; null: none. */
 export function untrue(
   model: ModelState,
-  acknowledged: readonly { said: Said; seq: number }[],
+  acknowledged: readonly { sent: SentMessage; seq: number }[],
 ): string | null {
-  for (const { said, seq } of acknowledged) {
-    const place = model.places.get(`${said.person} ${said.id}`)
-    if (place?.channel !== said.channel || place.seq !== seq)
-      return `${said.id} of ${said.person} was acknowledged as ${seq} of ${said.channel} and is ${JSON.stringify(place)}`
+  for (const { sent, seq } of acknowledged) {
+    const place = model.places.get(`${sent.person} ${sent.id}`)
+    if (place?.channel !== sent.channel || place.seq !== seq)
+      return `${sent.id} of ${sent.person} was acknowledged as ${seq} of ${sent.channel} and is ${JSON.stringify(place)}`
   }
   return null
 }

@@ -213,6 +213,6 @@ function isGenuine(text: string, key: Buffer): boolean {
   const mac = createHmac('sha256', hkdf(key, '', 'header'))
     .update(text.slice(0, end))
     .digest()
-  const said = Buffer.from(text.slice(end + 1, -1), 'base64')
-  return said.length === mac.length && timingSafeEqual(mac, said)
+  const statedMac = Buffer.from(text.slice(end + 1, -1), 'base64')
+  return statedMac.length === mac.length && timingSafeEqual(mac, statedMac)
 }

@@ -16,7 +16,7 @@ const coordinateBytes = 32
 const keyBytes = 2 * coordinateBytes
 export const proofBytes = keyBytes + 64
 
-export type Prove = (said: Uint8Array) => Buffer
+export type Prove = (signedData: Uint8Array) => Buffer
 
 const coordinate = (text: string | undefined): Buffer => Buffer.from(text ?? '', 'base64url')
 /** The signature as two numbers of 32 bytes. */
@@ -26,16 +26,16 @@ const plain = (key: KeyObject) => ({ key, dsaEncoding: 'ieee-p1363' }) as const
 export function prover(jwk: JsonWebKey): Prove {
   const key = plain(createPrivateKey({ key: jwk, format: 'jwk' }))
   const own = Buffer.concat([coordinate(jwk.x), coordinate(jwk.y)])
-  return (said) => Buffer.concat([own, sign('sha256', Buffer.concat([said, own]), key)])
+  return (signedData) => Buffer.concat([own, sign('sha256', Buffer.concat([signedData, own]), key)])
 }
 
 /** @param keys the thumbprints (RFC 7638) of the trusted keys. A proof with any other key is rejected before its signature is checked. */
-export function isProven(said: Uint8Array, proof: Buffer, keys: readonly string[]): boolean {
+export function isProven(signedData: Uint8Array, proof: Buffer, keys: readonly string[]): boolean {
   const own = proof.subarray(0, keyBytes)
   const [x, y] = [own.subarray(0, coordinateBytes), own.subarray(coordinateBytes)]
   // RFC 7638 requires the members in this order.
   const jwk = { crv: 'P-256', kty: 'EC', x: x.toString('base64url'), y: y.toString('base64url') }
   if (!keys.includes(createHash('sha256').update(JSON.stringify(jwk)).digest('base64url'))) return false
   const key = plain(createPublicKey({ key: jwk, format: 'jwk' }))
-  return verify('sha256', Buffer.concat([said, own]), key, proof.subarray(keyBytes))
+  return verify('sha256', Buffer.concat([signedData, own]), key, proof.subarray(keyBytes))
 }

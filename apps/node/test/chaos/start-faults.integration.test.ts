@@ -55,12 +55,12 @@ async function start(
 function oneLine({ code, stderr }: Finished, expectedCode = 1): string {
   const lines = stderr.split('\n').filter((line) => line !== '')
   // The log of what happened until then may stand before it.
-  const said = lines.filter((line) => !line.startsWith('{'))
-  expect(said, stderr).toHaveLength(1)
+  const output = lines.filter((line) => !line.startsWith('{'))
+  expect(output, stderr).toHaveLength(1)
   expect(stderr).not.toMatch(/\n\s+at |node:internal/)
   expect(code).toBe(expectedCode)
-  expect(said[0]).toMatch(/^holdfast: .{20,}/)
-  return said[0] ?? ''
+  expect(output[0]).toMatch(/^holdfast: .{20,}/)
+  return output[0] ?? ''
 }
 
 test('a port that is taken', async () => {

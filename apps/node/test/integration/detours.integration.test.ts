@@ -51,12 +51,12 @@ test('an operator who joins a channel is seen, and finds nothing of its past: no
   const { node } = shared
   const [operator, anna] = [await node.newPerson({ role: 'operator' }), await node.newPerson()]
   const channel = await node.newChannel([anna])
-  const talk = await node.connect(anna)
+  const chat = await node.connect(anna)
   const file = await upload(node, anna, Buffer.from('yesterday'), { name: 'y.txt', type: 'text/plain' })
-  const { seq } = await talk.say(channel, 'the secret of yesterday', { files: [file] })
+  const { seq } = await chat.say(channel, 'the secret of yesterday', { files: [file] })
   await anna.api.messages.pin.mutate({ channel, seq, pinned: true })
   await operator.api.channels.addMembers.mutate({ id: channel, members: [operator.id] })
-  const notice = await talk.next('entry', ({ from }) => from === operator.id)
+  const notice = await chat.next('entry', ({ from }) => from === operator.id)
   expect(notice.body).toContain('Joined by the role Operator')
   const client = await node.raw()
   const { channels } = await client.authenticate(operator.token)

@@ -40,21 +40,21 @@ test('a removed edge node has no key, closes clients and pagers, and serves noth
   // Who has stolen its key keeps a second line waiting at the last step.
   const url = `localhost:${core.port}${edgePath}`
   const held = new WebSocket(`wss://${url}`, { ca: core.ca })
-  const said = on(held, 'message', { close: ['close'] })
+  const output = on(held, 'message', { close: ['close'] })
   const ended = once(held, 'close')
-  const { nonce } = JSON.parse(String((await said.next()).value?.[0]))
+  const { nonce } = JSON.parse(String((await output.next()).value?.[0]))
   const proof = await (await loadEdgeKey(edge.node.dataDir)).proof({
     htm: 'GET',
     htu: `https://${url}`,
     nonce,
   })
   held.send(JSON.stringify({ t: 'follow', edge: edge.id, version: '0', proof }))
-  await said.next()
+  await output.next()
   await core.owner.api.edges.remove.mutate({ id: edge.id })
   held.send(JSON.stringify({ t: 'place', place: { index: 0, version: '', branch: '', heads: [] } }))
   const webKey = publicKeyText(createKeyPair().publicKey)
   held.send(JSON.stringify({ t: 'certify', n: 1, nodeName: edge.name, addresses: [], webKey }))
-  expect((await said.next()).done).toBe(true)
+  expect((await output.next()).done).toBe(true)
   expect((await ended)[0]).toBe(closeCodes.revoked)
   await eventually('the edge knows that it was removed', async () =>
     edge.node.log.includes('the core rejected this edge node'),

@@ -123,7 +123,7 @@ class Talk {
   }
 
   async begin(): Promise<void> {
-    const [speaker, listener] = this.#clients as [Client, Client]
+    const [sender, listener] = this.#clients as [Client, Client]
     listener.on('entry', (entry) => {
       if (entry.channel === this.#channel) this.#heard.push(entry.seq)
     })
@@ -135,16 +135,16 @@ class Talk {
         if (!this.#ending) this.troubles.push(`state: ${change.state} ${change.error?.message}`)
       })
     }
-    this.#talking = this.#talk(speaker)
+    this.#talking = this.#talk(sender)
   }
 
   #complain(trouble: string): void {
     this.troubles.push(trouble)
   }
 
-  async #talk(speaker: Client): Promise<void> {
+  async #talk(sender: Client): Promise<void> {
     while (!this.#ending) {
-      const { seq } = await speaker.send(this.#channel, `word ${this.#sent}`)
+      const { seq } = await sender.send(this.#channel, `word ${this.#sent}`)
       this.#sent += 1
       if (seq !== this.#sent) this.troubles.push(`message ${this.#sent} got the sequence ${seq}`)
     }

@@ -67,14 +67,14 @@ test('each message is sent once and in order, also after the other server or the
   const pager = new Pager()
   const pushTo = await pager.open()
   const channel = await node.newChannel([])
-  const talk = node.sdk(node.owner)
-  await talk.send(channel, 'before')
+  const chat = node.sdk(node.owner)
+  await chat.send(channel, 'before')
   const { token } = await node.owner.api.tokens.create.mutate({
     ...{ name: 'pager', channels: [channel], can: ['read'], pushTo },
   })
   pager.token = token
   const say = (from: number, to: number) =>
-    Promise.all(Array.from({ length: to - from }, (_, i) => talk.send(channel, `alarm ${from + i}`)))
+    Promise.all(Array.from({ length: to - from }, (_, i) => chat.send(channel, `alarm ${from + i}`)))
   await say(0, 5)
   await eventually('five messages', async () => pager.taken.length === 5)
   pager.close()
@@ -109,8 +109,8 @@ test('regression: what has waited is not sent on once its program is suspended',
   const { id } = program
   pager.token = token
   await people.suspend.mutate({ id })
-  const talk = node.sdk(node.owner)
-  for (const text of ['one', 'two', 'three']) await talk.send(channel, text)
+  const chat = node.sdk(node.owner)
+  for (const text of ['one', 'two', 'three']) await chat.send(channel, text)
   pager.meanwhile = async () => pager.taken.length === 1 && people.suspend.mutate({ id })
   await people.resume.mutate({ id })
   await eventually('the first is noted as sent', async () =>
@@ -126,10 +126,10 @@ test('two webhooks that post to each other come to an end at once', async () => 
   const hook = await create.mutate({ name: 'in', channels: [channel], can: ['post'] })
   const pushTo = hookAddress(node.url, channel, hook.token)
   await create.mutate({ name: 'out', channels: [channel], can: ['read'], pushTo })
-  const talk = node.sdk(node.owner)
-  await talk.send(channel, 'round')
+  const chat = node.sdk(node.owner)
+  await chat.send(channel, 'round')
   await eventually('the refusal', async () => hasFailed('out'))
-  const { entries } = await talk.history(channel)
+  const { entries } = await chat.history(channel)
   expect(entries.map(({ body }) => body)).toEqual(['round'])
 })
 
@@ -154,8 +154,8 @@ test('a server that never ends its answer is cut off, and gets the next message'
   await node.owner.api.tokens.create.mutate({
     ...{ name: 'chatty', channels: [channel], can: ['read'], pushTo },
   })
-  const talk = node.sdk(node.owner)
-  for (const text of ['one', 'two']) await talk.send(channel, text)
+  const chat = node.sdk(node.owner)
+  for (const text of ['one', 'two']) await chat.send(channel, text)
   await eventually('both answers cut off', async () => taken === 2 && cutOff === 2)
 })
 

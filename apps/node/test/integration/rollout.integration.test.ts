@@ -96,12 +96,12 @@ async function withWriter(work: () => Promise<void>): Promise<string[]> {
   const channel = await cluster.first.newChannel([cluster.first.owner])
   const urls = cluster.nodes.map(({ url }) => url)
   const client = cluster.first.sdk(cluster.first.owner, { urls })
-  const said: string[] = []
+  const output: string[] = []
   let goesOn = true
   const writing = (async () => {
     for (let n = 0; goesOn; n += 1) {
       await client.send(channel, `${n}`)
-      said.push(`${n}`)
+      output.push(`${n}`)
       await sleep(200)
     }
   })()
@@ -119,8 +119,8 @@ async function withWriter(work: () => Promise<void>): Promise<string[]> {
     bodies.push(...entries.map(({ body }) => body))
     after = entries.at(-1)?.seq ?? 0
   }
-  expect(bodies).toEqual(said)
-  return said
+  expect(bodies).toEqual(output)
+  return output
 }
 
 test('a transfer to a site continues at another member, which has its own copy', {
@@ -162,7 +162,7 @@ test(
   'all nodes are updated, one after the other, while people write and a leader is killed in the middle; nothing is lost',
   async () => {
     let mostAway = 0
-    const said = await withWriter(async () => {
+    const output = await withWriter(async () => {
       await begin(cluster.first, '0.2.0')
       await eventually('the first node is asked', async () =>
         (await rollout())?.nodes.some(({ state }) => state !== 'waiting'),
@@ -184,7 +184,7 @@ test(
       })()
       expect(await end).toMatchObject({ state: 'done', reason: null })
     })
-    expect(said.length).toBeGreaterThan(10)
+    expect(output.length).toBeGreaterThan(10)
     expect(mostAway).toBe(1)
     for (const machine of machines) {
       expect(machine.version).toBe('0.2.0')

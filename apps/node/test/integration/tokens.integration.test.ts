@@ -54,8 +54,8 @@ test('a token that reads gets what comes and posts nothing; one that posts reads
   const { node } = shared
   const anna = await node.newPerson()
   const [channel, other] = [await node.newChannel([anna]), await node.newChannel([anna], 'open')]
-  const talk = await node.connect(anna)
-  await talk.say(channel, 'before')
+  const chat = await node.connect(anna)
+  await chat.say(channel, 'before')
   const display = await node.raw()
   const ready = await display.authenticate((await program(['read'], [channel])).token)
   expect(ready.channels.map(({ id }) => id)).toEqual([channel])
@@ -70,7 +70,7 @@ test('a token that reads gets what comes and posts nothing; one that posts reads
   expect(await alarm.refused({ t: 'send', channel: other, body: 'x' })).toMatchObject({ code: 'not-member' })
   alarm.send({ t: 'sync', id: 1, since: { [channel]: 0 } })
   await alarm.next('synced')
-  await talk.say(channel, 'after')
+  await chat.say(channel, 'after')
   await alarm.ping()
   const texts = alarm.frames.flatMap((frame) =>
     frame.t === 'entry' ? [frame.body] : frame.t === 'page' ? frame.entries.map(({ body }) => body) : [],

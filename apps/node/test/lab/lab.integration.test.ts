@@ -322,12 +322,12 @@ describe('a lab', () => {
       await Lab.create({ nodes: 2 })
         .catch((error) => console.log(error.message))
       console.log(process.pid)`
-    const said = execFileSync(pinnedNode, ['--input-type=module-typescript', '-e', program], {
+    const output = execFileSync(pinnedNode, ['--input-type=module-typescript', '-e', program], {
       encoding: 'utf8',
       env: { ...process.env, PATH: `${folder}:${process.env.PATH}` },
     })
-    expect(said).toMatch(/ip .*port2.* failed/)
-    const pid = said.trim().split('\n').at(-1)
+    expect(output).toMatch(/ip .*port2.* failed/)
+    const pid = output.trim().split('\n').at(-1)
     const names = [...readdirSync('/run/netns'), ...readdirSync(tmpdir())]
     expect(names.filter((name) => name.startsWith(`hflab.${pid}.`))).toEqual([])
   })
@@ -343,12 +343,12 @@ describe('a lab', () => {
     const program = `import { Lab } from ${JSON.stringify(join(import.meta.dirname, 'lab.ts'))}
       await Lab.create({ nodes: 1 }).catch((error) => console.log(error.message))`
     const isolated = ['--mount', '/bin/sh', '-c', '/bin/mount -t tmpfs none /usr/sbin && exec "$0" "$@"']
-    const said = execFileSync(
+    const output = execFileSync(
       '/usr/bin/unshare',
       [...isolated, pinnedNode, '--input-type=module-typescript', '-e', program],
       { encoding: 'utf8', env: { ...process.env, PATH: folder } },
     )
-    expect(said).toBe(`${tool} is missing. Install it: apt-get install -y ${debianPackage}\n`)
+    expect(output).toBe(`${tool} is missing. Install it: apt-get install -y ${debianPackage}\n`)
   })
 })
 

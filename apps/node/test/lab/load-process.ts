@@ -20,7 +20,7 @@ const program = join(import.meta.dirname, 'load.ts')
 const recoveryGuardMs = 120_000
 const pollMs = 50
 /** Of what the load says on standard error, for the message when it ends by itself. */
-const maxSaidCharacters = 8000
+const maxOutputCharacters = 8000
 
 let loads = 0
 
@@ -33,20 +33,20 @@ export class LoadProcess implements AsyncDisposable {
   readonly #file: string
   readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>()
   #id = 0
-  #said = ''
+  #output = ''
 
   private constructor(lab: Place) {
     loads += 1
     this.#file = join(lab.folder, `load-${loads}.json`)
     this.#child = lab.spawn(hub, [pinnedNode, program], { stdio: ['pipe', 'pipe', 'pipe'] })
     this.#child.stderr?.on('data', (chunk: Buffer) => {
-      this.#said = `${this.#said}${chunk}`.slice(-maxSaidCharacters)
+      this.#output = `${this.#output}${chunk}`.slice(-maxOutputCharacters)
     })
     this.#child.stdin?.on('error', () => {})
     createInterface({ input: this.#child.stdout! }).on('line', (line) => this.#answered(line))
     this.#child.once('close', () => {
       for (const { reject } of this.#waiting.values())
-        reject(new Error(`The load ended by itself: ${this.#said}`))
+        reject(new Error(`The load ended by itself: ${this.#output}`))
       this.#waiting.clear()
     })
   }
@@ -110,7 +110,7 @@ export class LoadProcess implements AsyncDisposable {
 
   #ask(command: LoadCommand): Promise<unknown> {
     if (this.#child.exitCode !== null || this.#child.signalCode !== null)
-      return Promise.reject(new Error(`The load has ended: ${this.#said}`))
+      return Promise.reject(new Error(`The load has ended: ${this.#output}`))
     this.#id += 1
     const waiter = Promise.withResolvers<unknown>()
     this.#waiting.set(this.#id, waiter)

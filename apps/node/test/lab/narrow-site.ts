@@ -24,7 +24,7 @@ export async function urgentBesideFile(plan: {
   await core.initialize({ facility: 'Testbed', admin: person.name, password: person.password })
   await core.start()
   const env = { XDG_CONFIG_HOME: join(lab.folder, 'config') }
-  const said = async (node: LabNode, ...words: string[]) => {
+  const output = async (node: LabNode, ...words: string[]) => {
     const done = await node.holdfast(words, env)
     if (done.code !== 0) throw new Error(`holdfast ${words.join(' ')} failed: ${done.stderr}`)
     return done.stdout
@@ -35,10 +35,19 @@ export async function urgentBesideFile(plan: {
     return path
   }
   const credentials = ['--user', person.name, '--password-file', file('password', person.password)]
-  await said(core, 'login', '--url', core.url, '--ca', file('ca.pem', core.ca), ...credentials, '--no-device')
-  const { code } = JSON.parse(await said(core, 'edge', 'invite', 'pier', '--json')) as { code: string }
+  await output(
+    core,
+    'login',
+    '--url',
+    core.url,
+    '--ca',
+    file('ca.pem', core.ca),
+    ...credentials,
+    '--no-device',
+  )
+  const { code } = JSON.parse(await output(core, 'edge', 'invite', 'pier', '--json')) as { code: string }
   const words = ['--code-file', file('code', code), '--data', site.dataDir, '--node', 'pier']
-  await said(site, 'edge', 'join', ...words)
+  await output(site, 'edge', 'join', ...words)
   if (plan.delayMs) await lab.delay(site.host, core.host, plan.delayMs, [7443])
   await site.start()
   const client = lab.spawn(site.host, [pinnedNode, program])

@@ -65,7 +65,7 @@ export class Attempt {
   #socket: SocketLike | null = null
   #timer: ReturnType<typeof setTimeout> | undefined
   #hello: HelloFrame | null = null
-  #said: string | undefined
+  #statedReason: string | undefined
   /** Whether `credentialsAt` supplied the credentials. */
   #isReplaced = false
 
@@ -104,7 +104,7 @@ export class Attempt {
       this.#fail(
         this.#expects === 'open'
           ? new UnreachableError(`${url} cannot be reached: ${reason || whyClosed(url, event.code)}.`)
-          : closeReason(url, { code: event.code, reason: event.reason || reason }, this.#said),
+          : closeReason(url, { code: event.code, reason: event.reason || reason }, this.#statedReason),
       )
   }
 
@@ -145,7 +145,7 @@ export class Attempt {
   }
 
   #refused(frame: Extract<ServerFrame, { t: 'error' }>): void {
-    this.#said = frame.message
+    this.#statedReason = frame.message
     // The rejection of a replacement says nothing about the session at other nodes.
     const isLocal = this.#isReplaced && frame.code === 'proof-invalid'
     this.#fail(isLocal ? new UnreachableError(frame.message) : refusalOf(frame))

@@ -14,19 +14,19 @@ export function refusalOf({ code, message, text }: Refusal): Error {
 export function closeReason(
   url: string,
   event: { code: number; reason: string },
-  said: string | undefined,
+  statedReason: string | undefined,
 ): Error {
   const { code, reason } = event
   if (code === closeCodes.revoked)
-    return new ConnectionStoppedError('session-ended', said ?? (reason || 'Your access was revoked.'))
+    return new ConnectionStoppedError('session-ended', statedReason ?? (reason || 'Your access was revoked.'))
   if (code === closeCodes.unauthenticated)
-    return new ConnectionStoppedError('unauthenticated', said ?? (reason || 'Sign in again.'))
+    return new ConnectionStoppedError('unauthenticated', statedReason ?? (reason || 'Sign in again.'))
   if (code === closeCodes.tooLarge || code === closeCodes.badFrame)
     return new ConnectionStoppedError(
       code === closeCodes.tooLarge ? 'too-large' : 'bad-request',
-      said ?? `The node rejected data from this client (${reason || code}).`,
+      statedReason ?? `The node rejected data from this client (${reason || code}).`,
     )
-  return new UnreachableError(said ?? `${url} closed the connection (${reason || code}).`)
+  return new UnreachableError(statedReason ?? `${url} closed the connection (${reason || code}).`)
 }
 
 /** @param otherwise when it says none */

@@ -98,7 +98,7 @@ export class Connection {
   /** Whether the previous node could store nothing, and no other one could: assumed of this node too, until it stores something. */
   #isDoubted = false
   /** The node's last error, which says more than the close code that follows it. */
-  #said: string | undefined
+  #statedReason: string | undefined
 
   constructor(options: ConnectionOptions, owner: ConnectionOwner) {
     this.#options = options
@@ -270,7 +270,7 @@ export class Connection {
     this.#isMute = false
     this.#isOverdue = false
     this.#heardAt = performance.now()
-    this.#said = undefined
+    this.#statedReason = undefined
     this.#link = link
     this.#hello = link.hello
     this.#url = link.url
@@ -281,7 +281,9 @@ export class Connection {
       reason = messageOf(event)
     }
     socket.onclose = (event) =>
-      this.#ended(closeReason(link.url, { code: event.code, reason: event.reason || reason }, this.#said))
+      this.#ended(
+        closeReason(link.url, { code: event.code, reason: event.reason || reason }, this.#statedReason),
+      )
     this.#heartbeat = new Heartbeat({
       ...this.#options,
       timing: this.#timing,
@@ -345,7 +347,7 @@ export class Connection {
   }
 
   #refusedBy(refusal: Refusal): void {
-    this.#said = refusal.message
+    this.#statedReason = refusal.message
     this.#ended(refusalOf(refusal))
   }
 

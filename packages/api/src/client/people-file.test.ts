@@ -72,11 +72,11 @@ test.each([
     ['ben', 'Ben'],
   ]
   const text = lines.map((fields) => fields.join(separator)).join(end)
-  for (const [said, skipped] of [
+  for (const [output, skipped] of [
     ['', 0],
     [`sep=${separator}\r\n`, 1],
   ] as const) {
-    const { people, refused } = readPeopleFile(said + text)
+    const { people, refused } = readPeopleFile(output + text)
     expect(people.map(({ line, person }) => [line, person.displayName])).toEqual([
       [2 + skipped, 'Anna'],
       [5 + skipped, 'Ben'],

@@ -35,7 +35,7 @@ async function signed(
 }
 
 /** What a device signs of an entry, as the nonce of its proof: SHA-256 over all that it says, base64url. */
-export async function writtenDigest({ t, channel, id, ...said }: Submission): Promise<string> {
+export async function writtenDigest({ t, channel, id, ...output }: Submission): Promise<string> {
   const {
     seq,
     body,
@@ -44,7 +44,7 @@ export async function writtenDigest({ t, channel, id, ...said }: Submission): Pr
     files,
     queued,
     ...data
-  } = said as { [field: string]: unknown }
+  } = output as { [field: string]: unknown }
   const { from, id: queuedId } = (queued ?? {}) as { from?: string; id?: string }
   // The protocol leaves the optional data of a message or an edit out of the digest.
   const signedData = t === 'send' || t === 'edit' ? {} : data

@@ -9,8 +9,8 @@ const page = readFileSync(join(import.meta.dirname, '../../../../docs/concepts/r
 test('the page about roles says which grave results each role can reach, as the policy has it', () => {
   const columns: Role[] = ['owner', 'security', 'operator', 'helpdesk', 'installer', 'auditor', 'member']
   const rows = [...page.matchAll(/^\| `([a-z]+)`: .*?\| (.*)\|$/gm)].map(([, result = '', cells = '']) => {
-    const said = cells.split('|').map((cell) => cell.trim() === 'yes')
-    return [result, columns.filter((_, i) => said[i])]
+    const documented = cells.split('|').map((cell) => cell.trim() === 'yes')
+    return [result, columns.filter((_, i) => documented[i])]
   })
   const actions = (Object.keys(policy) as Action[]).filter((action) => graveResult(action) !== null)
   const real = Object.groupBy(actions, (action) => graveResult(action) ?? '')

@@ -108,7 +108,7 @@ async function create(flags: NodeFlags): Promise<void> {
   await using remote = await openNode(flags)
   const { api } = remote
   const { startedAt } = await api.backups.create.mutate()
-  let said = ''
+  let lastPrinted = ''
   for (;;) {
     await sleep(pollMs)
     let now: BackupStatus
@@ -127,8 +127,8 @@ async function create(flags: NodeFlags): Promise<void> {
       const { step, doneBytes, totalBytes } = now.running
       const done = totalBytes === 0 ? '' : ` ${Math.floor((doneBytes / totalBytes) * 100)} %`
       const line = step === 'copying' ? 'copying the database…' : `writing…${done}`
-      if (line !== said && !flags.json) note(line)
-      said = line
+      if (line !== lastPrinted && !flags.json) note(line)
+      lastPrinted = line
       continue
     }
     if (now.failure !== null && now.failure.at >= startedAt) throw new CommandError(now.failure.message)

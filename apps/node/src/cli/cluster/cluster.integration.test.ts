@@ -32,13 +32,13 @@ function run(...args: string[]): Promise<Finished> {
 
 /** `holdfast cluster status`, as soon as it says so: it shows the last five seconds, and a leader may change at any time. */
 async function statusSays(expected: RegExp, ...args: string[]): Promise<Finished> {
-  let said: Finished | undefined
+  let output: Finished | undefined
   const look = async () => {
-    said = await run('cluster', 'status', ...args)
-    return said.stdout
+    output = await run('cluster', 'status', ...args)
+    return output.stdout
   }
   await expect.poll(look, { timeout: 60_000, interval: 300 }).toMatch(expected)
-  return said as Finished
+  return output as Finished
 }
 
 async function done(...args: string[]): Promise<string> {
@@ -229,12 +229,12 @@ test(
     await lost.kill('SIGKILL')
     // The command asks all, and shows the view of the node that still hears the most.
     await cluster.missed(lost)
-    const said = await statusSays(
+    const output = await statusSays(
       new RegExp(
         `2 of 3 voters available.*the next failure makes it read-only[\\s\\S]*${names.lost}: last seen`,
       ),
     )
-    expect(said.code).toBe(0)
+    expect(output.code).toBe(0)
     expect(await run('cluster', 'remove', names.kept, '--yes')).toMatchObject(
       refused(new RegExp(`Without ${names.kept}, only 1 of 2 voters would be available`)),
     )

@@ -93,7 +93,7 @@ export async function waitFor(
   },
 ): Promise<ClusterView> {
   const endsAt = performance.now() + options.timeoutMs
-  let said: string | null = null
+  let lastPrinted: string | null = null
   for (;;) {
     let view: ClusterView | null = null
     try {
@@ -103,8 +103,8 @@ export async function waitFor(
     }
     if (view !== null && options.until(view)) return view
     const line = options.progress(view)
-    if (line !== null && line !== said) note(line)
-    said = line
+    if (line !== null && line !== lastPrinted) note(line)
+    lastPrinted = line
     if (performance.now() > endsAt) throw new CommandError(options.late)
     await sleep(pollMs)
   }

@@ -98,7 +98,7 @@ class ChatRoom {
   readonly #nextId = createMessageIds()
   readonly #waiting: WaitingEntries
   #oldest = Number.POSITIVE_INFINITY
-  #saidTypingAt = 0
+  #typingSentAt = 0
 
   constructor(options: {
     client: Client
@@ -249,12 +249,12 @@ class ChatRoom {
   #typing(): void {
     const now = Date.now()
     if (
-      now - this.#saidTypingAt < typingEveryMs ||
+      now - this.#typingSentAt < typingEveryMs ||
       this.#lines.line === '' ||
       this.#lines.line.startsWith('/')
     )
       return
-    this.#saidTypingAt = now
+    this.#typingSentAt = now
     this.#client.typing(this.#channel)
   }
 

@@ -53,14 +53,14 @@ test('regression: an upload goes on after parts, or answers, that were lost', as
 })
 
 test('when the node stays away the upload begins again at the next one, and says so', async () => {
-  const said: string[] = []
-  const write = vi.spyOn(process.stderr, 'write').mockImplementation((text) => said.push(String(text)) > 0)
+  const output: string[] = []
+  const write = vi.spyOn(process.stderr, 'write').mockImplementation((text) => output.push(String(text)) > 0)
   onTestFinished(() => write.mockRestore())
   const first = nodeWith((request) => (request > 2 ? 'not sent' : undefined))
   const second = nodeWith(() => undefined, 'https://two:2')
   expect(await sendTo(first, second)).toBe('https://two:2')
   expect(second.held().equals(whole)).toBe(true)
-  expect(said).toEqual(['https://one:1 is unreachable. Restarting the upload on https://two:2.\n'])
+  expect(output).toEqual(['https://one:1 is unreachable. Restarting the upload on https://two:2.\n'])
 })
 
 test('when every node stays away it ends, after so many tries', async () => {

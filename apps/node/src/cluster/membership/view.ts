@@ -195,9 +195,9 @@ const silentEtcd = {
  * @param fresh the member is not a voter yet, or has never reported
  * @param said the state that the member last reported
  */
-function stateOf({ raft, link }: Contact, fresh: boolean, said: MemberState | undefined): MemberState {
+function stateOf({ raft, link }: Contact, fresh: boolean, reported: MemberState | undefined): MemberState {
   if (!raft && !link) return fresh ? 'joining' : 'unreachable'
-  if (said === 'diverged' || said === 'restoring') return said
+  if (reported === 'diverged' || reported === 'restoring') return reported
   if (fresh) return 'joining'
   return raft ? 'online' : 'read-only'
 }

@@ -5,8 +5,8 @@ import type { Operation } from '../../state/operations/codec.ts'
 import { alarmAck as ack, equipmentChannel, faultySources } from '../equipment.ts'
 import { ownerName } from '../facility.ts'
 import { between, pick, type Random, seededRandom } from '../wording.ts'
+import { dayMs, historyDays } from './chat-history.ts'
 import type { History, Step } from './history.ts'
-import { dayMs, historyDays } from './talk-history.ts'
 
 const seed = 112
 const minuteMs = 60_000

@@ -8,8 +8,8 @@ import { demandRole } from '../../state/duty/admit.ts'
 import { handleOf } from '../../state/duty/roles.ts'
 import { equipmentChannel, trialChannel, weatherChannel, weatherMast } from '../equipment.ts'
 import { ownerName } from '../facility.ts'
+import { dayMs } from './chat-history.ts'
 import type { History, Step } from './history.ts'
-import { dayMs } from './talk-history.ts'
 
 const minuteMs = 60_000
 const hourMs = 3_600_000

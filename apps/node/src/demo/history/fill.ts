@@ -27,12 +27,12 @@ import {
 } from '../facility.ts'
 import { between, type Random, seededRandom } from '../wording.ts'
 import { alarmHistorySteps } from './alarm-history.ts'
+import { chatSteps, dayMs, historyDays, type Place } from './chat-history.ts'
 import { dutySteps } from './duty-history.ts'
 import { History, HistoryClock } from './history.ts'
 import { deviceSteps, directName, foundingSteps, loginSteps, placeIn, staffSteps } from './people-history.ts'
 import { sceneSteps, scenesMs } from './scenes.ts'
 import { connectionSteps, type Secrets } from './site-history.ts'
-import { dayMs, historyDays, type Place, talkSteps } from './talk-history.ts'
 
 const seed = 7443
 const minuteMs = 60_000
@@ -114,7 +114,7 @@ async function writeHistory(
     ...alarmHistorySteps(now),
     ...connectionSteps(startAt + dayMs / 4, secrets),
     ...loginSteps({ now, random }),
-    ...talkSteps({
+    ...chatSteps({
       now: now - scenesMs,
       random,
       placeOf: (name) => placeIn(places, name),

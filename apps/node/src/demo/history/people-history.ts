@@ -7,8 +7,8 @@ import type { PublicJwk } from '../../trust/dpop.ts'
 import { issuerOf } from '../../trust/files.ts'
 import { channels, directs, groups, otherDevices, ownerName, people } from '../facility.ts'
 import { between, pick, type Random } from '../wording.ts'
+import { dayMs, type Place } from './chat-history.ts'
 import type { History, Step } from './history.ts'
-import { dayMs, type Place } from './talk-history.ts'
 
 const minuteMs = 60_000
 const hourMs = 3_600_000

@@ -2,7 +2,7 @@
 import { createApi } from '@holdfast/api/client/api'
 import { deviceKeyOf, generateKeyPair } from '@holdfast/api/client/device-key'
 import { enrol, login } from '@holdfast/api/client/login'
-import { talk } from '../conversations.ts'
+import { channelConversations } from '../conversations.ts'
 import { channels, demoPassword } from '../facility.ts'
 import { electricians } from '../history/duty-history.ts'
 import { imageChannels } from '../history/scenes.ts'
@@ -81,16 +81,16 @@ export class Crowd {
 
   private async conversation(channel: string): Promise<void> {
     const ids = this.o.people.map((person) => ({ person, id: person.channelId(channel) }))
-    const speakers = ids.filter(({ person, id }) => person.present && id !== null)
-    const stock = talk[channel]
-    if (speakers.length < 2 || stock === undefined) return
-    const first = Math.floor(this.o.simulation.random() * speakers.length)
+    const authors = ids.filter(({ person, id }) => person.present && id !== null)
+    const stock = channelConversations[channel]
+    if (authors.length < 2 || stock === undefined) return
+    const first = Math.floor(this.o.simulation.random() * authors.length)
     let before: number | null = null
     for (const line of spoken(pick(this.o.simulation.random, stock), this.o.simulation.random)) {
-      const letter = line.speaker.charCodeAt(0) - 'a'.charCodeAt(0)
-      const speaker = speakers[(first + letter) % speakers.length]
-      if (!speaker?.person.present || speaker.id === null) return
-      const { person, id } = speaker
+      const letter = line.author.charCodeAt(0) - 'a'.charCodeAt(0)
+      const author = authors[(first + letter) % authors.length]
+      if (!author?.person.present || author.id === null) return
+      const { person, id } = author
       person.typing(id)
       await this.o.simulation.pause(pace.typing)
       before = await person.say(id, line.text, {

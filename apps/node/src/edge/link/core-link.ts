@@ -79,7 +79,7 @@ export interface ReadOnlyLink {
 /** The edge's end of the line: it dials until a node at home answers, again and again. */
 export class CoreLink {
   /** What leaves when there is room. What is said into a line that is being cut, is said again on the next one. */
-  readonly said = new SendQueue(() => this.#paced?.wake())
+  readonly sendQueue = new SendQueue(() => this.#paced?.wake())
   readonly silence = new LinkSilence({ received: () => this.#wire?.bytesRead ?? 0, ping: () => this.#ping() })
   readonly #o: CoreLinkOptions
   #wire: { readonly bytesRead: number } | null = null
@@ -175,7 +175,7 @@ export class CoreLink {
     socket.once('upgrade', ({ socket: wire }) => {
       const { clock } = this.#o
       this.#settings = lineSettings.parse({})
-      const sources = [this.said, streams]
+      const sources = [this.sendQueue, streams]
       this.#streams = streams
       this.#wire = wire
       this.#paced = new PacedLink({
@@ -207,7 +207,7 @@ export class CoreLink {
     socket.once('close', (code, reason) => {
       this.#paced = null
       this.#streams = null
-      this.said.clear()
+      this.sendQueue.clear()
       streams.cut()
       if (this.#isStopped) return
       const isRefused = code === closeCodes.revoked
@@ -233,7 +233,7 @@ export class CoreLink {
     else if (frame.t === 'read-only') {
       this.readOnly = {
         forwardsPages: frame.forwardsPages,
-        send: (request) => this.said.ask({ t: 'pager', n: 0, request }),
+        send: (request) => this.sendQueue.ask({ t: 'pager', n: 0, request }),
       }
       this.#o.logger.info({ home: this.url }, 'receiving unstored alarms from a read-only core node')
       this.isGood()
@@ -265,7 +265,7 @@ export class CoreLink {
     const { nonce, at: atMs } = hello
     if (!(await this.#isCompatible(this.url, hello))) return socket.terminate()
     const proof = await key.proof({ htm: 'GET', htu: `${this.url}${edgePath}`, nonce, atMs })
-    if (socket === this.#socket) this.said.ask({ t: 'follow', edge, version, proof })
+    if (socket === this.#socket) this.sendQueue.ask({ t: 'follow', edge, version, proof })
   }
 
   async #isCompatible(url: string, { version }: HelloFrame): Promise<boolean> {
@@ -281,7 +281,7 @@ export class CoreLink {
 
   async #tellPlace(socket: WebSocket): Promise<void> {
     const place = await this.#o.place()
-    if (socket === this.#socket) this.said.ask({ t: 'place', place })
+    if (socket === this.#socket) this.sendQueue.ask({ t: 'place', place })
   }
 
   #heard(): void {

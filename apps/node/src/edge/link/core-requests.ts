@@ -7,7 +7,7 @@ import type { CoreLink } from './core-link.ts'
 import { type Answer, type EdgeFrame, isRefusal } from './protocol.ts'
 
 interface Options {
-  link: Pick<CoreLink, 'said' | 'usage'>
+  link: Pick<CoreLink, 'sendQueue' | 'usage'>
   credentials: Pick<DelegatedCredentials, 'takeUnpresented'>
   quota: Pick<WriteQuota, 'charge'>
   isLive: () => boolean
@@ -26,7 +26,7 @@ export class CoreRequests {
   /** Resolves with null if the link is down, or goes down before the answer. */
   ask(frame: (n: number) => EdgeFrame): Promise<Answer | null> {
     if (!this.#o.isLive()) return Promise.resolve(null)
-    return new Promise((resolve) => this.#o.link.said.ask(frame(this.#register(resolve))))
+    return new Promise((resolve) => this.#o.link.sendQueue.ask(frame(this.#register(resolve))))
   }
 
   forward(entry: Operation, waited: Waited | null, answered: Answered): void {
@@ -35,13 +35,13 @@ export class CoreRequests {
     if (link.usage.allowedBytes('text') !== null && !isUrgent(entry))
       quota.charge(entry.personNo, Buffer.byteLength(JSON.stringify([entry, waited])))
     const n = this.#register(answered)
-    link.said.say(waited === null ? [n, entry, null] : [n, entry, ...waited])
+    link.sendQueue.say(waited === null ? [n, entry, null] : [n, entry, ...waited])
   }
 
   /** Sends a user's credentials, once per connection. The answer to the user's next write shows whether they are valid. */
   present(personNo: number): void {
     for (const { tokenHash, proof, nonce } of this.#o.credentials.takeUnpresented(personNo))
-      this.#o.link.said.ask({ t: 'show', n: this.#register(() => {}), tokenHash, proof, nonce })
+      this.#o.link.sendQueue.ask({ t: 'show', n: this.#register(() => {}), tokenHash, proof, nonce })
   }
 
   /** Requests a token's session, and returns whether the core gave a final answer. */

@@ -28,7 +28,7 @@ const frameBytes = 40
 /** As many as an edge node has clients at most. */
 const mostStreams = 20_000
 /** Short frames that wait for the line: an end that does not take them loses it. */
-const mostSaid = 20_000
+const maxQueuedMessages = 20_000
 
 /** What home is told of a stream. */
 export interface StreamAbout {
@@ -81,7 +81,7 @@ export class LinkStreams implements LinkSource {
   readonly #streams = new Map<number, LinkStream>()
   readonly #meters = new WeakMap<LinkStream, Meter>()
   /** Short frames, which go before the data of their class. */
-  readonly #said: Record<StreamClass, Buffer[]> = { urgent: [], text: [], files: [] }
+  readonly #messages: Record<StreamClass, Buffer[]> = { urgent: [], text: [], files: [] }
   /** Numbers of the streams with data, those that waited longest first. */
   readonly #ready = { urgent: new Set<number>(), text: new Set<number>(), files: new Set<number>() }
   #last = 0
@@ -98,8 +98,8 @@ export class LinkStreams implements LinkSource {
 
   next(kind: LineClass, room: number): Buffer | null {
     if (kind === 'marks') return null
-    const said = this.#said[kind].shift()
-    if (said !== undefined) return said
+    const message = this.#messages[kind].shift()
+    if (message !== undefined) return message
     const ready = this.#ready[kind]
     for (const no of ready) {
       ready.delete(no)
@@ -132,8 +132,8 @@ export class LinkStreams implements LinkSource {
 
   #receive(data: Buffer): void {
     if (data.length < headBytes) throw new Error('a stream frame is too short')
-    const { urgent, text, files } = this.#said
-    if (urgent.length + text.length + files.length > mostSaid)
+    const { urgent, text, files } = this.#messages
+    if (urgent.length + text.length + files.length > maxQueuedMessages)
       throw new Error('too many stream frames are queued')
     const [type, no, payload] = [data.readUInt8(0), data.readUInt32BE(1), data.subarray(headBytes)]
     // It may have been closed here meanwhile.
@@ -206,7 +206,7 @@ export class LinkStreams implements LinkSource {
   }
 
   #say(kind: StreamClass, short: Buffer): void {
-    this.#said[kind].push(short)
+    this.#messages[kind].push(short)
     this.#o.wake()
   }
 }

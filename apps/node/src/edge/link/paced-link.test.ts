@@ -66,15 +66,15 @@ class SlowLine extends EventEmitter implements LineSocket {
 
 /** A file without an end, and what is put in front of it. */
 function talk(line: SlowLine, settings: Partial<LineSettings> = {}) {
-  const said: LineClass[] = []
+  const forwarded: LineClass[] = []
   let isPaused = false
   const clock = { monotonic: () => line.now }
   const all = lineSettings.parse(settings)
   const usage = new LinkUsage(clock, () => all)
   const next = (kind: LineClass, room: number) => {
     if (kind === 'files' && !isPaused) return kind.padEnd(Math.min(room, 65_536))
-    if (said[0] !== kind) return null
-    said.shift()
+    if (forwarded[0] !== kind) return null
+    forwarded.shift()
     return kind.padEnd(150)
   }
   const paced = new PacedLink({
@@ -89,7 +89,7 @@ function talk(line: SlowLine, settings: Partial<LineSettings> = {}) {
       paced.wake()
     },
     say: (kind: LineClass) => {
-      said.push(kind)
+      forwarded.push(kind)
       paced.wake()
     },
   }
@@ -110,10 +110,10 @@ test.each([
     const waited: number[] = []
     for (let i = 0; i < 5; i++) {
       await line.pass(6_000)
-      const saidAt = line.now
+      const loggedAt = line.now
       say('urgent')
       await line.pass(4_000)
-      waited.push((line.arrived.findLast((each) => each.kind === 'urgent')?.at ?? Infinity) - saidAt)
+      waited.push((line.arrived.findLast((each) => each.kind === 'urgent')?.at ?? Infinity) - loggedAt)
     }
     expect(Math.max(...waited)).toBeLessThan(2_000)
     const lately = line.arrived.filter(({ at }) => at > line.now - 10_000)
@@ -131,10 +131,10 @@ test('a line that has become narrow is found to be so before the next file', asy
   line.kbits = 64
   pause(false)
   await line.pass(1_000)
-  const saidAt = line.now
+  const loggedAt = line.now
   say('urgent')
   await line.pass(4_000)
-  expect((line.arrived.findLast(({ kind }) => kind === 'urgent')?.at ?? Infinity) - saidAt).toBeLessThan(
+  expect((line.arrived.findLast(({ kind }) => kind === 'urgent')?.at ?? Infinity) - loggedAt).toBeLessThan(
     2_000,
   )
 })

@@ -36,7 +36,7 @@ export interface RelayLinkOptions
 export class RelayLink {
   readonly name = 'line'
   readonly peers = new LinkPeers((kind, payload) => {
-    if (this.#isLive) this.#line.said.tell({ t: 'tell', kind, payload })
+    if (this.#isLive) this.#line.sendQueue.tell({ t: 'tell', kind, payload })
   })
   readonly #line: CoreLink
   #isLive = false

@@ -6,7 +6,7 @@ import type { EdgeFrame, Forwarded, TellFrame, TellOptions } from './protocol.ts
 import { TellQueue } from './tell-queue.ts'
 
 /** Entries in one frame, at most: so many of the largest texts are within what home takes. */
-const saidAtOnce = 20
+const writesPerFrame = 20
 
 export type ForwardedEntry = Forwarded<Operation>
 
@@ -15,7 +15,7 @@ export class SendQueue implements LinkSource {
   /** Questions, and what proves who speaks: before all words. */
   #asked: EdgeFrame[] = []
   #urgent: ForwardedEntry[] = []
-  #said: ForwardedEntry[] = []
+  #writes: ForwardedEntry[] = []
   /** The highest marks, by channel and person. */
   readonly #receipts = new Map<string, ReceiptRow>()
   readonly told = new TellQueue()
@@ -33,19 +33,19 @@ export class SendQueue implements LinkSource {
   }
 
   /** An urgent entry takes the earlier entries of its channel along, so the channel keeps its order. */
-  say(said: ForwardedEntry): void {
-    const [, entry] = said
+  say(write: ForwardedEntry): void {
+    const [, entry] = write
     this.#wake()
     if (!isUrgent(entry)) {
-      this.#said.push(said)
+      this.#writes.push(write)
       return
     }
     const isInChannel = ([, { channelNo }]: ForwardedEntry) => channelNo === entry.channelNo
-    if (this.#said.some(isInChannel)) {
-      this.#urgent.push(...this.#said.filter(isInChannel))
-      this.#said = this.#said.filter((each) => !isInChannel(each))
+    if (this.#writes.some(isInChannel)) {
+      this.#urgent.push(...this.#writes.filter(isInChannel))
+      this.#writes = this.#writes.filter((each) => !isInChannel(each))
     }
-    this.#urgent.push(said)
+    this.#urgent.push(write)
   }
 
   mark(receipts: readonly ReceiptRow[]): void {
@@ -77,7 +77,7 @@ export class SendQueue implements LinkSource {
   clear(): void {
     this.#asked = []
     this.#urgent = []
-    this.#said = []
+    this.#writes = []
     this.#receipts.clear()
     this.told.clear()
     this.#urgentTold.clear()
@@ -87,8 +87,8 @@ export class SendQueue implements LinkSource {
     const asked = kind === 'urgent' ? (this.#asked.shift() ?? this.#urgentTold.take()) : undefined
     if (asked !== undefined) return asked
     if (kind === 'urgent' || kind === 'text') {
-      const said = take(kind === 'urgent' ? this.#urgent : this.#said, room)
-      return said.length === 0 ? null : { t: 'say', said }
+      const write = take(kind === 'urgent' ? this.#urgent : this.#writes, room)
+      return write.length === 0 ? null : { t: 'say', said: write }
     }
     if (kind !== 'marks') return null
     const told = this.told.take()
@@ -107,7 +107,7 @@ function take(queue: ForwardedEntry[], room: number): Forwarded[] {
   for (const [n, operation, ...context] of queue) {
     const forwarded: Forwarded = [n, encodeOperation(operation), ...context]
     length += JSON.stringify(forwarded).length
-    if (taken.length > 0 && (length > room || taken.length === saidAtOnce)) break
+    if (taken.length > 0 && (length > room || taken.length === writesPerFrame)) break
     taken.push(forwarded)
   }
   queue.splice(0, taken.length)

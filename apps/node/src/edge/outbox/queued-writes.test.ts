@@ -30,7 +30,7 @@ async function site(
     ...{ at: 0, isUrgent: false, writer: null },
   }))
   outbox.keep(entries, [], () => null)
-  const said: string[] = []
+  const forwarded: string[] = []
   const waiting: QueuedWrites = new QueuedWrites({
     store: {
       ask: async (name: string, question: never) => {
@@ -50,14 +50,18 @@ async function site(
     onFailure: () => {},
     isLive: () => isLive,
     quota: { refusal: () => (isOver() ? new HoldfastError('rate-limited', '') : null) },
-    isTextUsedUp: () => said.length >= allowed,
+    isTextUsedUp: () => forwarded.length >= allowed,
     voicesOf: () => [{ personNo: 1, tokenHash: '', proof: null, nonce: '' }],
     say: ({ clientId: id }, _waited, answered) => {
       if (isMute) return answered([0, 'unauthenticated', '', null])
-      said.push(id)
+      forwarded.push(id)
       // The first message creates a provisional channel at the core.
       if (uploading) outbox.renumber(1, 2)
-      answered(id === putOff ? [said.length, 'too-many', '', 3_600_000] : [said.length, said.length, 0])
+      answered(
+        id === putOff
+          ? [forwarded.length, 'too-many', '', 3_600_000]
+          : [forwarded.length, forwarded.length, 0],
+      )
     },
     tell: () => {},
     attachments: () => ({
@@ -69,47 +73,47 @@ async function site(
   })
   waiting.found(outbox.counts())
   await waiting.replay()
-  return { said, waiting }
+  return { forwarded, waiting }
 }
 
 test('what waited goes home in its order', async () => {
-  const { said, waiting } = await site(1000)
-  expect(said).toEqual(Array.from({ length: written }, (_, n) => `m_${n}`))
+  const { forwarded, waiting } = await site(1000)
+  expect(forwarded).toEqual(Array.from({ length: written }, (_, n) => `m_${n}`))
   expect(waiting.has(1)).toBe(false)
 })
 
 test('an entry that home puts off stays, holds up no other, and is said again on the next line', async () => {
-  const { said, waiting } = await site(1000, { putOff: 'm_5' })
+  const { forwarded, waiting } = await site(1000, { putOff: 'm_5' })
   await waiting.replay()
-  expect([said.length, waiting.total]).toEqual([written, 1])
+  expect([forwarded.length, waiting.total]).toEqual([written, 1])
   waiting.cut()
   await waiting.replay()
-  expect(said.slice(written)).toEqual(['m_5'])
+  expect(forwarded.slice(written)).toEqual(['m_5'])
 })
 
 test('when a quota refills while the outbox is read, nothing overtakes what had to wait', async () => {
   let asked = 0
-  const { said } = await site(1000, { isOver: () => ++asked === 6 })
-  expect(said).toEqual(Array.from({ length: written }, (_, n) => `m_${n}`))
+  const { forwarded } = await site(1000, { isOver: () => ++asked === 6 })
+  expect(forwarded).toEqual(Array.from({ length: written }, (_, n) => `m_${n}`))
 })
 
 test('regression: when somebody signs in again while the outbox is read, their oldest entry is the first', async () => {
-  const { said } = await site(1000, { signsInWhileRead: true })
-  expect(said).toEqual(Array.from({ length: written }, (_, n) => `m_${n}`))
+  const { forwarded } = await site(1000, { signsInWhileRead: true })
+  expect(forwarded).toEqual(Array.from({ length: written }, (_, n) => `m_${n}`))
 })
 
 test('regression: later messages wait for an upload while their provisional channel is renumbered', async () => {
-  expect((await site(1000, { uploading: 'm_1' })).said).toEqual(['m_0'])
+  expect((await site(1000, { uploading: 'm_1' })).forwarded).toEqual(['m_0'])
 })
 
 test('regression: nothing is said into a line that was cut while the outbox was read', async () => {
-  expect((await site(1000, { isCutWhileRead: true })).said).toEqual([])
+  expect((await site(1000, { isCutWhileRead: true })).forwarded).toEqual([])
 })
 
 test('regression: an outbox that is larger than an hour of the line does not leave at once', async () => {
-  const { said, waiting } = await site(50)
-  expect(said.length).toBeLessThan(written)
-  expect(said.length).toBeGreaterThan(0)
+  const { forwarded, waiting } = await site(50)
+  expect(forwarded.length).toBeLessThan(written)
+  expect(forwarded.length).toBeGreaterThan(0)
   expect(waiting.has(1)).toBe(true)
 })
 

@@ -332,8 +332,8 @@ export class QueuedWrites {
         if (isMute(answer)) this.#muted.add(personNo)
         const waitMs = putOffMs(answer)
         if (waitMs !== null) this.#putOff.set(n, this.#o.clock.monotonic() + waitMs)
-        const [, ...said] = answer
-        resolve([n, ...said] as Answer)
+        const [, ...forwarded] = answer
+        resolve([n, ...forwarded] as Answer)
       })
     })
   }

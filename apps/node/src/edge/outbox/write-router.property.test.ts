@@ -40,7 +40,7 @@ class Site {
   readonly #left = new Map<number, number>()
   readonly #silence = new Set<() => void>()
   readonly #disk: (() => void)[] = []
-  readonly #said = new SendQueue(() => {})
+  readonly #sendQueue = new SendQueue(() => {})
   readonly #questions = new Map<number, Answered>()
   #answers: Answer[] = []
   #asked = 0
@@ -58,7 +58,7 @@ class Site {
     const say = (entry: Operation, answered: Answered) => {
       if (!isUrgent(entry)) this.#left.set(entry.personNo, left(entry.personNo) - 1)
       this.#questions.set(++this.#asked, answered)
-      this.#said.say([this.#asked, entry, null])
+      this.#sendQueue.say([this.#asked, entry, null])
     }
     const ask = (name: string, question: never) =>
       new Promise((resolve) => this.#disk.push(() => resolve(this.#onDisk(name, question))))
@@ -116,7 +116,7 @@ class Site {
 
   /** Home gets one entry. */
   hear(): void {
-    const frame = this.#said.next('urgent', 1) ?? this.#said.next('text', 1)
+    const frame = this.#sendQueue.next('urgent', 1) ?? this.#sendQueue.next('text', 1)
     if (frame === null) return
     const [[n, { 3: id }]] = JSON.parse(frame).said as [[number, OperationCommand]]
     const refusal = this.refusals.get(id)
@@ -140,7 +140,7 @@ class Site {
 
   cut(): void {
     this.isLive = false
-    this.#said.clear()
+    this.#sendQueue.clear()
     this.#answers = []
     this.#waiting.cut()
     const unanswered = [...this.#questions.values()]

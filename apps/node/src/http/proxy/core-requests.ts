@@ -135,7 +135,7 @@ export class CoreRequests implements CoreProxy {
   }
 
   async #answer({ response, tap }: Admitted, { answer, question }: Sent): Promise<void> {
-    const said = question === null ? null : gather(answer)
+    const received = question === null ? null : gather(answer)
     // The connection that it came over was for this answer alone.
     const { connection: _, 'keep-alive': __, ...headers } = answer.headers
     // As at home, another request then costs another connection, of which an address has few.
@@ -149,7 +149,7 @@ export class CoreRequests implements CoreProxy {
       ? pipeline(answer, copying, response)
       : pipeline(answer, response, { end: question === null })
     ).catch(() => response.destroy())
-    const signedIn = question && said && signInOf(question(), said())
+    const signedIn = question && received && signInOf(question(), received())
     if (signedIn) await this.#o.onSignIn?.(signedIn)
     response.end()
   }
@@ -241,9 +241,12 @@ const answerSchema = z.object({
 
 /** Who has signed in with which password; null: nobody. */
 function signInOf(question: string, answer: string): SignedIn | null {
-  const [asked, said] = [questionSchema.safeParse(firstOf(question)), answerSchema.safeParse(firstOf(answer))]
-  if (!asked.success || !said.success) return null
-  const { person, token, loginNames } = said.data.result.data
+  const [asked, received] = [
+    questionSchema.safeParse(firstOf(question)),
+    answerSchema.safeParse(firstOf(answer)),
+  ]
+  if (!asked.success || !received.success) return null
+  const { person, token, loginNames } = received.data.result.data
   return { personId: person.id, ...asked.data, token, loginNames }
 }
 

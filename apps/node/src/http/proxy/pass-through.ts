@@ -74,19 +74,19 @@ export class PassThrough implements Part {
   /** Who says nothing reaches no node. */
   #take(client: Socket): void {
     this.#keep(client)
-    const isEnough = (said: Buffer) => said.length >= helloBytes(said)
+    const isEnough = (received: Buffer) => received.length >= helloBytes(received)
     const timeoutMs = this.#o.config.headersTimeoutMs
-    readStart(client, { timeoutMs, isEnough }, (said) => void this.#handOn(client, said))
+    readStart(client, { timeoutMs, isEnough }, (received) => void this.#handOn(client, received))
   }
 
-  async #handOn(client: Socket, said: Buffer): Promise<void> {
+  async #handOn(client: Socket, received: Buffer): Promise<void> {
     for (const url of this.#o.nodes.orderFor(clientAddress(client))) {
       const node = await this.#reach(url)
       if (node === null) continue
       if (client.destroyed) return void node.destroy()
       this.#keep(node)
       this.#deadPeers.watch(client)
-      node.write(Buffer.concat([provenHeader(placeOf(client), said, this.#o.prove), said]))
+      node.write(Buffer.concat([provenHeader(placeOf(client), received, this.#o.prove), received]))
       client.once('close', () => node.destroy())
       this.#forwarded.set(node, url)
       node.once('close', () => {

@@ -64,16 +64,18 @@ export class Proxies {
     const heard = isListed ? ignore : this.#o.holdSilent(clientAddress(socket))
     if (heard === null) return void goOn()
     socket.once('close', heard)
-    const isEnough = (said: Buffer) => {
-      const end = headerBytes(said)
+    const isEnough = (received: Buffer) => {
+      const end = headerBytes(received)
       if (end === 0 || end > mostHeaderBytes) return true
-      return said.length >= end && (isListed || said.length >= end + helloBytes(said.subarray(end)))
+      return (
+        received.length >= end && (isListed || received.length >= end + helloBytes(received.subarray(end)))
+      )
     }
-    readStart(socket, { timeoutMs, isEnough }, (said) => {
+    readStart(socket, { timeoutMs, isEnough }, (received) => {
       heard()
-      const end = headerBytes(said)
+      const end = headerBytes(received)
       if (end > mostHeaderBytes) return void socket.destroy()
-      const [header, rest] = [said.subarray(0, end), said.subarray(end)]
+      const [header, rest] = [received.subarray(0, end), received.subarray(end)]
       if (isListed || isOfRelay(header, rest, keys)) handOn(socket, addressIn(header))
       if (rest.length > 0) socket.unshift(rest)
       goOn()

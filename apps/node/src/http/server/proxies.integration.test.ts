@@ -112,11 +112,11 @@ async function newRelayKey() {
 }
 
 /** What a relay hands on: the client's first bytes behind a header about them. */
-async function relayTo(core: { port: number; host: string }, headerFor: (said: Buffer) => Buffer) {
+async function relayTo(core: { port: number; host: string }, headerFor: (received: Buffer) => Buffer) {
   const server = createServer({ pauseOnConnect: true }, (client) => {
-    const isEnough = (said: Buffer) => said.length >= helloBytes(said)
-    readStart(client, { timeoutMs: 5000, isEnough }, (said) => {
-      const node = connectTcp(core, () => node.write(Buffer.concat([headerFor(said), said])))
+    const isEnough = (received: Buffer) => received.length >= helloBytes(received)
+    readStart(client, { timeoutMs: 5000, isEnough }, (received) => {
+      const node = connectTcp(core, () => node.write(Buffer.concat([headerFor(received), received])))
       for (const [from, to] of [
         [client, node],
         [node, client],
@@ -140,8 +140,8 @@ test('a relay proves whose connection it hands on, from whatever address it come
   for (const host of ['127.0.0.1', '::1'])
     for (const from of ['10.1.2.3', 'fd00::2']) {
       const client = { from, to: from, fromPort: 4711, toPort: 7443 }
-      await using relay = await relayTo({ port: server.port, host }, (said) =>
-        provenHeader(client, said, prove),
+      await using relay = await relayTo({ port: server.port, host }, (received) =>
+        provenHeader(client, received, prove),
       )
       expect(await addressSeen({ ...server, port: relay.port }, [])).toBe(from)
     }
@@ -155,18 +155,18 @@ test('a header without the proof of a relay speaks for nobody', async () => {
   const client = { from: '10.1.2.3', to: '10.0.0.1', fromPort: 4711, toPort: 7443 }
   expect(await addressSeen(server, [head([10, 1, 2, 3])])).toBe('127.0.0.1')
   const core = { port: server.port, host: '127.0.0.1' }
-  await using stranger = await relayTo(core, (said) => provenHeader(client, said, foreign.prove))
+  await using stranger = await relayTo(core, (received) => provenHeader(client, received, foreign.prove))
   expect(await addressSeen({ ...server, port: stranger.port }, [])).toBe('127.0.0.1')
-  await using liar = await relayTo(core, (said) => {
-    const header = provenHeader(client, said, known.prove)
+  await using liar = await relayTo(core, (received) => {
+    const header = provenHeader(client, received, known.prove)
     header[16] = 11
     return header
   })
   expect(await addressSeen({ ...server, port: liar.port }, [])).toBe('127.0.0.1')
   // What was heard on the way is good for no other connection.
   let heard: Buffer = Buffer.alloc(0)
-  await using relay = await relayTo(core, (said) => {
-    heard = provenHeader(client, said, known.prove)
+  await using relay = await relayTo(core, (received) => {
+    heard = provenHeader(client, received, known.prove)
     return heard
   })
   expect(await addressSeen({ ...server, port: relay.port }, [])).toBe('10.1.2.3')

@@ -36,42 +36,42 @@ export interface HandedOn {
 }
 
 /** Bytes of the header that a connection begins with. More than were said: it may be one; 0: it is none. */
-export function headerBytes(said: Buffer): number {
-  if (mayStartWith(said, signature))
-    return said.length < headBytes ? headBytes : headBytes + said.readUInt16BE(14)
-  if (!mayStartWith(said, textSignature)) return 0
-  const lineEnd = said.subarray(0, mostTextBytes).indexOf('\r\n')
+export function headerBytes(received: Buffer): number {
+  if (mayStartWith(received, signature))
+    return received.length < headBytes ? headBytes : headBytes + received.readUInt16BE(14)
+  if (!mayStartWith(received, textSignature)) return 0
+  const lineEnd = received.subarray(0, mostTextBytes).indexOf('\r\n')
   if (lineEnd >= 0) return lineEnd + 2
-  return said.length < mostTextBytes ? said.length + 1 : Number.POSITIVE_INFINITY
+  return received.length < mostTextBytes ? received.length + 1 : Number.POSITIVE_INFINITY
 }
 
-function mayStartWith(said: Buffer, start: Buffer): boolean {
-  const known = Math.min(said.length, start.length)
-  return start.subarray(0, known).equals(said.subarray(0, known))
+function mayStartWith(received: Buffer, start: Buffer): boolean {
+  const known = Math.min(received.length, start.length)
+  return start.subarray(0, known).equals(received.subarray(0, known))
 }
 
 /** Bytes of the TLS record that a client begins with. More than were said: it may be one; 0: it is none. */
-export function helloBytes(said: Buffer): number {
-  if (said.length > 0 && said[0] !== handshakeRecord) return 0
-  if (said.length < recordHeadBytes) return recordHeadBytes
-  const bytes = recordHeadBytes + said.readUInt16BE(3)
+export function helloBytes(received: Buffer): number {
+  if (received.length > 0 && received[0] !== handshakeRecord) return 0
+  if (received.length < recordHeadBytes) return recordHeadBytes
+  const bytes = recordHeadBytes + received.readUInt16BE(3)
   return bytes > mostRecordBytes ? 0 : bytes
 }
 
 /** The header of a relay. @param said what the client has said, with its first TLS record */
-export function provenHeader({ from, to, ...ports }: HandedOn, said: Buffer, prove: Prove): Buffer {
+export function provenHeader({ from, to, ...ports }: HandedOn, received: Buffer, prove: Prove): Buffer {
   const numbers = Buffer.alloc(4)
   numbers.writeUInt16BE(ports.fromPort)
   numbers.writeUInt16BE(ports.toPort, 2)
   const body = Buffer.concat([bytesOf(from), bytesOf(to), numbers, proofTlv])
   const family = isIPv4(from) ? 0x11 : 0x21
   const header = Buffer.concat([signature, Buffer.from([0x21, family, 0, body.length + proofBytes]), body])
-  return Buffer.concat([header, prove(Buffer.concat([header, said.subarray(0, helloBytes(said))]))])
+  return Buffer.concat([header, prove(Buffer.concat([header, received.subarray(0, helloBytes(received))]))])
 }
 
 /** Whether a header is of a relay with one of these keys, and of the connection that goes on with `said`. */
-export function isOfRelay(header: Buffer, said: Buffer, keys: readonly string[]): boolean {
-  const hello = said.subarray(0, helloBytes(said))
+export function isOfRelay(header: Buffer, received: Buffer, keys: readonly string[]): boolean {
+  const hello = received.subarray(0, helloBytes(received))
   const proven = header.subarray(0, -proofBytes)
   if (hello.length === 0 || !proven.subarray(-proofTlv.length).equals(proofTlv)) return false
   return isProven(Buffer.concat([proven, hello]), header.subarray(-proofBytes), keys)

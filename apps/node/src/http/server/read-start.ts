@@ -4,24 +4,24 @@ export interface StartOptions {
   /** A connection that has not said enough by then is cut. */
   timeoutMs: number
   /** Whether what was said so far is enough. */
-  isEnough: (said: Buffer) => boolean
+  isEnough: (received: Buffer) => boolean
 }
 
 /** Reads the first bytes of a connection, in whatever pieces they come, and hands over all of them; nothing is read after that. */
 export function readStart(
   socket: Socket,
   { timeoutMs, isEnough }: StartOptions,
-  goOn: (said: Buffer) => void,
+  goOn: (received: Buffer) => void,
 ): void {
-  let said = Buffer.alloc(0)
+  let received = Buffer.alloc(0)
   const look = () => {
     for (let chunk = socket.read() as Buffer | null; chunk !== null; chunk = socket.read() as Buffer | null)
-      said = Buffer.concat([said, chunk])
-    if (!isEnough(said)) return
+      received = Buffer.concat([received, chunk])
+    if (!isEnough(received)) return
     clearTimeout(late)
     socket.removeListener('readable', look)
     socket.removeListener('close', cancel)
-    goOn(said)
+    goOn(received)
   }
   const late = setTimeout(() => socket.destroy(), timeoutMs)
   const cancel = () => clearTimeout(late)

@@ -1,19 +1,19 @@
 /** What a program that ended said last about why: a crash of Go prints its reason before two dozen lines of its stack. */
 export class ErrorOutput {
-  private said = { weight: 0, text: '' }
+  private worstLine = { weight: 0, text: '' }
 
   /** ": REASON", or nothing. */
   get text(): string {
-    return this.said.text === '' ? '' : `: ${this.said.text}`
+    return this.worstLine.text === '' ? '' : `: ${this.worstLine.text}`
   }
 
   forget(): void {
-    this.said = { weight: 0, text: '' }
+    this.worstLine = { weight: 0, text: '' }
   }
 
   hear(line: string): void {
     const heard = weighed(line)
-    if (heard !== null && heard.weight >= this.said.weight) this.said = heard
+    if (heard !== null && heard.weight >= this.worstLine.weight) this.worstLine = heard
   }
 }
 

@@ -19,7 +19,7 @@ test.each([
     /remove the node .* join it again/,
   ],
   ['etcd exited (code 2): panic: freepages: failed to get all reachable pages', /remove the node/],
-])('%s', (said, remedy) => {
-  expect(inEnglish(remedyOf(said))).toMatch(remedy)
-  expect(inEnglish(remedyOf(said))).not.toContain('tocommit')
+])('%s', (output, remedy) => {
+  expect(inEnglish(remedyOf(output))).toMatch(remedy)
+  expect(inEnglish(remedyOf(output))).not.toContain('tocommit')
 })

@@ -1,7 +1,7 @@
 import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 
 /** What etcd says when it cannot run → what an operator does about it. */
-const remedies: readonly (readonly [said: RegExp, remedy: NodeText])[] = [
+const remedies: readonly (readonly [output: RegExp, remedy: NodeText])[] = [
   [/no space left on device/i, msg`The disk is full: free some space.`],
   [
     /address already in use/i,
@@ -22,5 +22,5 @@ const remedies: readonly (readonly [said: RegExp, remedy: NodeText])[] = [
 const replace = msg`Restart the node. If that does not help, its Raft log is damaged: remove the node from the cluster and join it again with its existing data folder (holdfast cluster join). Messages that only it holds return to their senders as undelivered.`
 
 /** @param said etcd's last words */
-export const remedyOf = (said: string): NodeText =>
-  remedies.find(([pattern]) => pattern.test(said))?.[1] ?? replace
+export const remedyOf = (output: string): NodeText =>
+  remedies.find(([pattern]) => pattern.test(output))?.[1] ?? replace

@@ -16,7 +16,7 @@ export class TakeOver {
   private task: Extract<ToWriter, { t: 'adopt' }> | null = null
   private done: (position: LogPosition) => void = () => {}
   private timer: NodeJS.Timeout | undefined
-  private saidAt = Number.NEGATIVE_INFINITY
+  private loggedAt = Number.NEGATIVE_INFINITY
 
   constructor(post: (message: ToWriter) => void, logger: Logger) {
     this.post = post
@@ -42,8 +42,8 @@ export class TakeOver {
     const { task } = this
     if (task === null) return false
     const now = performance.now()
-    if (now - this.saidAt >= sayAgainMs) {
-      this.saidAt = now
+    if (now - this.loggedAt >= sayAgainMs) {
+      this.loggedAt = now
       this.logger.error(
         { reason },
         'this node cannot participate yet: its database is not writable; free some disk space and it will resume automatically',

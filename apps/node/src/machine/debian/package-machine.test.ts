@@ -27,7 +27,7 @@ class Machine {
   broken = false
   /** How often dpkg also fails to reinstall the old package. */
   brokenBack = 0
-  said: string[] = []
+  output: string[] = []
   /** What clamd got. */
   signatures: string[] = []
   cutAfter = Number.POSITIVE_INFINITY
@@ -61,7 +61,7 @@ class Machine {
     return new PackageMachine({
       paths: this.paths,
       journal: this.journal,
-      say: (line) => this.said.push(line),
+      say: (line) => this.output.push(line),
       stepMs: 1,
       takeSignatures: async (folder) => {
         this.signatures.push(...readdirSync(folder))

@@ -17,17 +17,17 @@ const joining = { join: code, nodeName: 'kaldvik-2' }
 const setupCode = 'FAE4-XX9Z'
 
 let root: string
-let said: string[]
+let output: string[]
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'holdfast-unattended-'))
-  said = []
+  output = []
   for (const path of [paths().node, join(root, 'run'), join(root, 'credentials')])
     mkdirSync(path, { recursive: true })
 })
 afterEach(() => rmSync(root, { recursive: true, force: true }))
 
 const paths = () => appliancePaths(root)
-const say = (line: string) => void said.push(line)
+const say = (line: string) => void output.push(line)
 
 function offer(
   value: unknown,
@@ -75,8 +75,8 @@ test('a code of an invitation is left for the daemon, for nobody else to read', 
   expect(await offer(joining)).toBe(true)
   expect(readJoinOffer(paths())).toEqual(joining)
   expect(statSync(paths().joinOffer).mode & 0o777).toBe(0o600)
-  expect(said.join()).toContain('kaldvik-2')
-  expect(said.join()).not.toContain(code)
+  expect(output.join()).toContain('kaldvik-2')
+  expect(output.join()).not.toContain(code)
 })
 
 test('a node that is set up takes no offer; one that only started once does', async () => {
@@ -112,7 +112,7 @@ test.each([
   ],
 ])('what is wrong with an offer is named on the console: %j', async (value, reason) => {
   expect(await offer(value)).toBe(false)
-  expect(said.join()).toMatch(reason)
+  expect(output.join()).toMatch(reason)
   expect(setupState(paths())).toMatch(/^refused: /)
   expect(setupState(paths())).toMatch(reason)
   expect(existsSync(paths().joinOffer)).toBe(false)
@@ -134,7 +134,7 @@ test('a set-up may name the domain, and what else the CA permits', async () => {
   expect(lines[lines.indexOf('--domain') + 1]).toBe('port.internal')
   expect(lines.slice(lines.indexOf('--permit') + 1).slice(0, 2)).toEqual(names.publicNames)
   expect(await offer({ ...setup, domain: 'kaldvik.local' })).toBe(false)
-  expect(said.join()).toMatch(/not valid at domain/)
+  expect(output.join()).toMatch(/not valid at domain/)
 })
 
 test.each([
@@ -153,7 +153,7 @@ test('an address that cannot be set does not keep the node from starting', async
     throw new ToolError('networkctl', 'no bus')
   }
   expect(await offer({ ...joining, network }, failing)).toBe(false)
-  expect(said.join()).toMatch(/SET-UP-REFUSED networkctl failed/)
+  expect(output.join()).toMatch(/SET-UP-REFUSED networkctl failed/)
 })
 
 test('the address of a set-up has its default time servers', () => {
@@ -174,7 +174,7 @@ test('a cluster that cannot be reached is asked again, and each reason is said o
   expect(await attempt(node)).toBe(true)
   expect(node.calls).toHaveLength(6)
   expect(node.calls[0]).toEqual({ setupCode, code, nodeName: 'kaldvik-2' })
-  expect(said.slice(1)).toEqual([
+  expect(output.slice(1)).toEqual([
     'JOIN-WAITS https://10.0.0.5 cannot be reached.',
     'JOIN-WAITS The cluster has no leader now.',
     'JOIN-WAITS the node is not responding',
@@ -190,7 +190,7 @@ test('a code that is used up or too old is refused on the console, once and for 
   const node = daemon(new LocalNodeError('wrong-code', 'The invitation was already used; create a new one.'))
   expect(await attempt(node)).toBe(false)
   expect(node.calls).toHaveLength(1)
-  expect(said.at(-1)).toMatch(/^JOIN-REFUSED The invitation was already used.*holdfast cluster invite/)
+  expect(output.at(-1)).toMatch(/^JOIN-REFUSED The invitation was already used.*holdfast cluster invite/)
   expect(setupState(paths())).toMatch(/^refused: The invitation was already used/)
   expect(await attempt(node)).toBe(null)
 })
@@ -200,13 +200,13 @@ test('the asking ends', async () => {
   writeFileSync(join(paths().node, 'setup-code'), setupCode)
   const node = daemon(new LocalNodeError('busy', 'https://10.0.0.5 cannot be reached.'))
   expect(await attempt(node, 20)).toBe(false)
-  expect(said.at(-1)).toMatch(/^JOIN-REFUSED https:\/\/10\.0\.0\.5 cannot be reached/)
+  expect(output.at(-1)).toMatch(/^JOIN-REFUSED https:\/\/10\.0\.0\.5 cannot be reached/)
 })
 
 test('a person who sets the node up meanwhile ends it', async () => {
   await offer(joining)
   expect(await attempt(daemon({ facility: 'never asked' }))).toBe(null)
-  expect(said.join()).not.toContain('JOINED')
+  expect(output.join()).not.toContain('JOINED')
 })
 
 test('what a join has come to is read back as one line', async () => {

@@ -28,7 +28,7 @@ export class Machine {
   sparePatienceMs = 0
   portOpen = false
   serviceRuns = true
-  said: string[] = []
+  output: string[] = []
   /** Throws in front of the n-th step that changes something, as a power cut would. */
   cutAfter = Number.POSITIVE_INFINITY
   failsToActivate = false
@@ -111,7 +111,7 @@ export class Machine {
       journal: new CutJournal(this),
       service: nodeService(this.run),
       reboot: async () => {},
-      say: (line) => this.said.push(line),
+      say: (line) => this.output.push(line),
       sparePatienceMs: this.sparePatienceMs,
     })
   }
@@ -171,7 +171,7 @@ export class Machine {
         await this.marks.keepRunning()
         await this.marks.giveUpOther()
       },
-      say: (line) => this.said.push(line),
+      say: (line) => this.output.push(line),
     })
     if (state?.phase !== 'trial') await openPort(this.run, 443)
     if (this.version !== '0.1.0') this.migrate()
@@ -188,7 +188,7 @@ export class Machine {
       reboot: async () => {
         restarts = true
       },
-      say: (line) => this.said.push(line),
+      say: (line) => this.output.push(line),
       patienceMs: this.isHealthy && (this.joined || this.version === '0.1.0') ? 30_000 : 20,
       stepMs: 1,
     })

@@ -147,7 +147,7 @@ test('a version that serves and takes no part in its cluster is rolled back', as
     phase: 'rolled-back',
     reason: 'it is not participating in its cluster',
   })
-  expect(machine.said).toContain('HEALTH-OK slot A')
+  expect(machine.output).toContain('HEALTH-OK slot A')
 })
 
 test('a cluster that cannot spare the node any more when the new version is written keeps it', async () => {

@@ -136,7 +136,7 @@ function checkCopy(path: string, { manifest, name }: { manifest: Manifest; name:
       'hash of the newest audit event': applied.hash,
       generation: machine.position?.generation ?? '',
     }
-    const said = [
+    const notes = [
       manifest.index,
       manifest.chain,
       manifest.audit.seq,
@@ -144,8 +144,8 @@ function checkCopy(path: string, { manifest, name }: { manifest: Manifest; name:
       manifest.generation,
     ]
     for (const [i, [what, value]] of Object.entries(found).entries())
-      if (value !== said[i])
-        throw unsound(`the ${what} of its database is ${value}, but its manifest says ${said[i]}`)
+      if (value !== notes[i])
+        throw unsound(`the ${what} of its database is ${value}, but its manifest says ${notes[i]}`)
     checkDensity(db, machine, unsound)
     machine.leave()
     const messages = db.prepare('SELECT count(*) FROM message').pluck().get() as number

@@ -43,13 +43,13 @@ export function readFrom(rows: readonly AuditRow[]): AuditSegmentsOptions['readR
 
 /** A logger that prints nothing and keeps the lines. */
 export class QuietLogger {
-  readonly said: string[] = []
+  readonly output: string[] = []
   readonly info = (...line: unknown[]): void => this.#keep(line)
   readonly warn = (...line: unknown[]): void => this.#keep(line)
   readonly error = (...line: unknown[]): void => this.#keep(line)
 
   #keep(line: unknown[]): void {
-    this.said.push(line.filter((part) => typeof part === 'string').join(' '))
+    this.output.push(line.filter((part) => typeof part === 'string').join(' '))
   }
 }
 

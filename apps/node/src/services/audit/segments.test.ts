@@ -209,14 +209,14 @@ describe('after a crash', () => {
     const expected = await filesOf(folder)
     await rm(await lastFile(folder))
     await rm(await lastFile(folder))
-    const said: unknown[] = []
-    const logger = { info: () => {}, warn: (about: unknown) => said.push(about), error: () => {} }
+    const output: unknown[] = []
+    const logger = { info: () => {}, warn: (about: unknown) => output.push(about), error: () => {} }
     const segments = segmentsOf(folder, rows, { logger })
     await segments.start()
     await segments.flush()
     await segments[Symbol.asyncDispose]()
     expect(await filesOf(folder)).toEqual(expected)
-    expect(said).toEqual([{ fromSeq: expect.any(Number), events: expect.any(Number) }])
+    expect(output).toEqual([{ fromSeq: expect.any(Number), events: expect.any(Number) }])
   })
 })
 

@@ -4,7 +4,7 @@ import { demand } from '@holdfast/api/contract/permissions/refusal'
 import type { SourceRule, SourceSettings } from '@holdfast/api/contract/source-rules'
 import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { storeSetting } from '../store-setting.ts'
-import { demandSpeaker, programOf } from './tokens.ts'
+import { demandProgramManager, programOf } from './tokens.ts'
 
 /** A source's rules can take megabytes, and an audit event is kept for ever and forwarded by syslog. */
 const auditLimits = {
@@ -23,7 +23,7 @@ interface RulesPayload extends Partial<SourceSettings> {
 const isEqual = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
 
 const setRules: Handler<RulesPayload> = (applying, { program: id, version, ...changes }, actor) => {
-  demandSpeaker(applying, actor)
+  demandProgramManager(applying, actor)
   const program = programOf(applying, id)
   demand(rulesRefusal(program))
   const { settings } = applying.directory

@@ -40,7 +40,7 @@ export interface PushCa {
   fingerprints: string[]
 }
 
-export function demandSpeaker(applying: Applying, actor: Actor): void {
+export function demandProgramManager(applying: Applying, actor: Actor): void {
   const by = applying.directory.people.get(actor.id)
   if (by === undefined || !maySpeakForServices(by.role))
     refuse('forbidden', 'Only owners and security officers can create tokens for programs.')
@@ -81,7 +81,7 @@ const create: Handler<{
   pushTo?: string | undefined
   token: NewToken
 }> = (applying, p, actor) => {
-  demandSpeaker(applying, actor)
+  demandProgramManager(applying, actor)
   const { id, name, displayName, can, networks, pushTo = null } = p
   const channels = p.channels.map((channel) => groupLike(applying, channel))
   for (const channel of channels) demandManager(applying, channel, actor)
@@ -122,7 +122,7 @@ function deliverFromNow(applying: Applying, channelId: string, personId: string)
 }
 
 const rotate: Handler<{ program: string; token: NewToken; overlapMs: number }> = (applying, p, actor) => {
-  demandSpeaker(applying, actor)
+  demandProgramManager(applying, actor)
   const program = programOf(applying, p.program)
   closePast(applying, program, actor)
   const until = applying.at + Math.max(0, p.overlapMs)
@@ -157,7 +157,7 @@ const revoke: Handler<{ program: string; token?: string | undefined }> = (applyi
 }
 
 const setPushCa: Handler<{ program: string; pushCa: PushCa | null }> = (applying, p, actor) => {
-  demandSpeaker(applying, actor)
+  demandProgramManager(applying, actor)
   const { id, name, pushTo } = programOf(applying, p.program)
   if (pushTo === null) refuse('conflict', `${name} is not an outgoing webhook.`)
   applying.run('UPDATE person SET pushCa = ? WHERE id = ?', p.pushCa?.pem ?? null, id)
@@ -179,7 +179,7 @@ const createWithPushCa: Handler<Parameters<typeof create>[1] & { pushTo: string;
 }
 
 const setSnmpUser: Handler<{ program: string; user: StoredSnmpUser | null }> = (applying, p, actor) => {
-  demandSpeaker(applying, actor)
+  demandProgramManager(applying, actor)
   const { id, name, can } = programOf(applying, p.program)
   demand(snmpUserRefusal({ name, can }))
   const user =
@@ -194,7 +194,7 @@ const setSnmpUser: Handler<{ program: string; user: StoredSnmpUser | null }> = (
 }
 
 const setAlarmRule: Handler<{ program: string; alarmRule: DeviceRule | null }> = (applying, p, actor) => {
-  demandSpeaker(applying, actor)
+  demandProgramManager(applying, actor)
   const program = programOf(applying, p.program)
   demand(rulesRefusal(program))
   const { alarmRule: rule } = p
@@ -221,7 +221,7 @@ const createWithAlarmRule: Handler<Parameters<typeof create>[1] & { alarmRule: D
 }
 
 const setHeartbeat: Handler<{ program: string; expectEveryMs: number | null }> = (applying, p, actor) => {
-  demandSpeaker(applying, actor)
+  demandProgramManager(applying, actor)
   const { id, name, can } = programOf(applying, p.program)
   demand(setHeartbeatRefusal({ name, can, isBuiltIn: isBuiltIn(applying.directory, id) }))
   const { expectEveryMs: everyMs } = p
@@ -243,7 +243,7 @@ const createWithHeartbeat: Handler<
 }
 
 const setNetworks: Handler<{ program: string; networks: string[] }> = (applying, p, actor) => {
-  demandSpeaker(applying, actor)
+  demandProgramManager(applying, actor)
   const { id, name, can, networks: previous } = programOf(applying, p.program)
   demand(addressesRefusal({ name, can }))
   applying.run('UPDATE person SET networks = ? WHERE id = ?', p.networks.join(' '), id)

@@ -65,8 +65,8 @@ test('whatever comes is one line of text, or nothing, and has a severity', () =>
         fc.string().map((text) => `<13>1 ${text}`),
       ),
       (line) => {
-        const { text: said, severity } = readSyslog(line)
-        const text = cleanText(said)
+        const { text: output, severity } = readSyslog(line)
+        const text = cleanText(output)
         expect(text).not.toMatch(/[^\P{Cc}\n\t]/u)
         expect(text.isWellFormed()).toBe(true)
         expect(severity).toBeLessThanOrEqual(7)

@@ -181,10 +181,10 @@ export class Copies implements CopiesApi, Part {
   }
 
   #proofsOf(ask: string, { nodeId, replaces, isAsker, claim, held, upMs, lot }: Facts): string[] {
-    const said = JSON.stringify([ask, nodeId, replaces, isAsker, claim, held, upMs, lot])
+    const signedData = JSON.stringify([ask, nodeId, replaces, isAsker, claim, held, upMs, lot])
     return this.#o
       .keys()
-      .map((key) => createHmac('sha256', sealingKeyOf(key, 'copies')).update(said).digest('base64url'))
+      .map((key) => createHmac('sha256', sealingKeyOf(key, 'copies')).update(signedData).digest('base64url'))
   }
 
   #copy(): Known {

@@ -100,13 +100,13 @@ export class Timekeeper implements TimeApi {
   /** @throws HoldfastError `conflict` when the clocks say something else */
   async confirm({ at }: TimeInput, caller: Caller): Promise<TimeView> {
     const { clock, proposer } = this.#o
-    const said = clock.read
-    if (Math.abs(said - at) > sameTimeMs)
+    const reported = clock.read
+    if (Math.abs(reported - at) > sameTimeMs)
       throw new HoldfastError(
         'conflict',
-        msg`The node's clock shows ${utcValue(said)}, not ${utcValue(at)}. Set the clock first.`,
+        msg`The node's clock shows ${utcValue(reported)}, not ${utcValue(at)}. Set the clock first.`,
       )
-    await proposer.propose('time.confirm', callerActor(caller), { at: Math.round(said) })
+    await proposer.propose('time.confirm', callerActor(caller), { at: Math.round(reported) })
     return this.read()
   }
 

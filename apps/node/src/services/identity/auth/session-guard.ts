@@ -72,7 +72,7 @@ export interface OpenConnection
     'sessionId' | 'personId' | 'deviceId' | 'role' | 'deviceMissing' | 'factorDue' | 'mustChange' | 'remote'
   > {
   /** It carries talk, which needs the proof of a device where policy demands one. */
-  talks?: boolean
+  isChat?: boolean
 }
 
 export interface Verdict {
@@ -281,16 +281,16 @@ export class SessionGuard {
     const session = directory.sessions.get(open.sessionId)
     if (session === undefined) return null
     if (
-      open.talks
+      open.isChat
         ? lacksProof(directory, open)
         : !open.deviceMissing && lacksDevice(directory, session, open.deviceId)
     )
-      return { error: deviceRequired(), mayReturn: !open.talks }
+      return { error: deviceRequired(), mayReturn: !open.isChat }
     const person = directory.people.get(session.personId)
     if (person && !isAllowedFrom(person.networks, open.remote))
       return { error: addressRefused(open.remote), mayReturn: false }
     if (!open.factorDue?.isOver && person && factorDue(directory, person, this.remoteCore !== null)?.isOver)
-      return { error: factorRequired(), mayReturn: !open.talks }
+      return { error: factorRequired(), mayReturn: !open.isChat }
     if (
       person === undefined ||
       (this.remoteCore?.offline.has(session.id) ? 'member' : person.role) !== open.role

@@ -4,7 +4,7 @@ import { httpsUrl } from '../../../platform/addresses.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import type { Job } from '../../../platform/jobs/job.ts'
 import { type Addressed, PathTests, type Way, waysToMembers } from './path-tests.ts'
-import { type Said, saidSchema, topologyKind } from './reports.ts'
+import { messageSchema, type TopologyMessage, topologyKind } from './reports.ts'
 
 export interface EdgeWaysOptions {
   edgeId: string
@@ -48,8 +48,8 @@ export class EdgeWays implements Part {
   start(): void {
     const { peers } = this.#o.line
     peers.on(topologyKind, (payload) => {
-      const said = saidSchema.safeParse(payload).data
-      if (said?.t === 'ask') void this.#tests.test(said.round)
+      const message = messageSchema.safeParse(payload).data
+      if (message?.t === 'ask') void this.#tests.test(message.round)
     })
     peers.onStale(() => this.#tell())
   }
@@ -61,7 +61,8 @@ export class EdgeWays implements Part {
   #tell(): void {
     const { edgeId, line } = this.#o
     const report = this.#tests.latest
-    if (report !== null) line.peers.send(topologyKind, { t: 'report', of: edgeId, report } satisfies Said)
+    if (report !== null)
+      line.peers.send(topologyKind, { t: 'report', of: edgeId, report } satisfies TopologyMessage)
   }
 
   #ways(): Way[] {

@@ -40,9 +40,9 @@ const lineSchema = z.object({
 })
 export type Line = z.output<typeof lineSchema>
 
-export const saidSchema = z.discriminatedUnion('t', [
+export const messageSchema = z.discriminatedUnion('t', [
   z.object({ t: z.literal('ask'), round: z.number().min(0) }),
   z.object({ t: z.literal('report'), of: z.string().max(64), report: reportSchema }),
   z.object({ t: z.literal('lines'), lines: z.array(lineSchema).max(500) }),
 ])
-export type Said = z.output<typeof saidSchema>
+export type TopologyMessage = z.output<typeof messageSchema>

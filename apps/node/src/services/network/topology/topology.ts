@@ -38,7 +38,7 @@ import { drawingOf } from '../../../state/topology-settings.ts'
 import { nftablesOf, passagesOf, type Reached } from './passages.ts'
 import { PathTests, type Way, waysToMembers } from './path-tests.ts'
 import { isPicture } from './picture.ts'
-import { type Line, type Report, type Said, saidSchema, topologyKind } from './reports.ts'
+import { type Line, messageSchema, type Report, type TopologyMessage, topologyKind } from './reports.ts'
 
 /** How often the members tell each other how the lines of their edge nodes are. */
 const linesMs = 5_000
@@ -49,7 +49,7 @@ const lookMs = 50
 /** The line to an edge node that follows this node, or did. */
 export interface EdgeTie {
   /** Null: it is cut. */
-  tell: ((payload: Said) => void) | null
+  tell: ((payload: TopologyMessage) => void) | null
   delayMs: () => number | null
   /** Entries that the edge node does not have yet. */
   lacks: () => number
@@ -127,8 +127,8 @@ export class Topology implements Part, TopologyApi {
 
   /** An edge node tells of its ways. */
   heard(edgeId: string, payload: unknown): void {
-    const said = saidSchema.safeParse(payload).data
-    if (said?.t === 'report') this.#told(edgeId, said.report)
+    const message = messageSchema.safeParse(payload).data
+    if (message?.t === 'report') this.#told(edgeId, message.report)
   }
 
   get(): TopologyView {
@@ -168,7 +168,7 @@ export class Topology implements Part, TopologyApi {
   async #testAll(): Promise<void> {
     const { clock } = this.#o.view
     const [round, until] = [clock.now(), clock.monotonic() + patienceMs]
-    this.#o.standing.peers?.send(topologyKind, { t: 'ask', round } satisfies Said)
+    this.#o.standing.peers?.send(topologyKind, { t: 'ask', round } satisfies TopologyMessage)
     this.#ask(round)
     const asked = this.get().nodes.flatMap(({ id, state }) => (state === 'online' ? [id] : []))
     const isAwaited = (id: string) => (this.#reports.get(id)?.round ?? 0) < round
@@ -184,7 +184,7 @@ export class Topology implements Part, TopologyApi {
   /** This node, or an edge node that follows it, has something new: the others hear of it. */
   #told(of: string, report: Report): void {
     this.#keep(of, report)
-    this.#o.standing.peers?.send(topologyKind, { t: 'report', of, report } satisfies Said)
+    this.#o.standing.peers?.send(topologyKind, { t: 'report', of, report } satisfies TopologyMessage)
   }
 
   #keep(of: string, report: Report): void {
@@ -193,10 +193,10 @@ export class Topology implements Part, TopologyApi {
   }
 
   #heard(payload: unknown): void {
-    const said = saidSchema.safeParse(payload).data
-    if (said?.t === 'ask') this.#ask(said.round)
-    else if (said?.t === 'report') this.#keep(said.of, said.report)
-    else for (const line of said?.lines ?? []) this.#lines.set(line.edge, line)
+    const message = messageSchema.safeParse(payload).data
+    if (message?.t === 'ask') this.#ask(message.round)
+    else if (message?.t === 'report') this.#keep(message.of, message.report)
+    else for (const line of message?.lines ?? []) this.#lines.set(line.edge, line)
   }
 
   #tellAll(nodeId: string): void {
@@ -204,7 +204,7 @@ export class Topology implements Part, TopologyApi {
     for (const id of [this.#o.view.folder.identity.nodeId, ...this.#ties.keys()]) {
       const report = this.#reports.get(id)
       if (report !== undefined)
-        peers?.sendTo(nodeId, topologyKind, { t: 'report', of: id, report } satisfies Said)
+        peers?.sendTo(nodeId, topologyKind, { t: 'report', of: id, report } satisfies TopologyMessage)
     }
   }
 
@@ -212,7 +212,7 @@ export class Topology implements Part, TopologyApi {
     const { peers } = this.#o.standing
     if (peers === null || this.#ties.size === 0) return
     const lines = [...this.#ties.keys()].flatMap((edge) => this.#ownLine(edge) ?? [])
-    peers.send(topologyKind, { t: 'lines', lines } satisfies Said)
+    peers.send(topologyKind, { t: 'lines', lines } satisfies TopologyMessage)
   }
 
   /** Null: it follows another node now, or none that this one knows. */

@@ -70,11 +70,11 @@ async function restore(
   )
   const key = typed || onStick
   if (!key) return
-  let said = -1
+  let lastShown = -1
   await sticks.take(backup, (share) => {
     const tenth = Math.floor(share * 10)
-    if (tenth > said) write(`Copying: ${tenth * 10} %`)
-    said = tenth
+    if (tenth > lastShown) write(`Copying: ${tenth * 10} %`)
+    lastShown = tenth
   })
   const { signed } = (await node.mutate('restore.look', { code }, patienceMs)) as BackupFacts
   const question = `This backup is not signed.\n${unsignedBackupText}\nType yes to restore it, or Enter to go back`
@@ -84,15 +84,15 @@ async function restore(
     { code, key, allowUnsigned: !signed, ...(isDrill && { drill: true }) },
     patienceMs,
   )
-  for (let said = ''; ; await sleep(pollMs)) {
+  for (let lastShown = ''; ; await sleep(pollMs)) {
     const now = await progressOf(node, code)
     if (now === 'set-up') break
     if (now?.step === null && !now.isDone)
       return await tell(
         `The backup was not restored: ${now.failure ?? 'the node restarted during the restore'}`,
       )
-    if (now?.step && now.step !== said) write(`Current step: ${now.step}`)
-    said = now?.step ?? said
+    if (now?.step && now.step !== lastShown) write(`Current step: ${now.step}`)
+    lastShown = now?.step ?? lastShown
   }
   await tell("The backup was restored. Open the node's address in a browser and sign in.")
 }

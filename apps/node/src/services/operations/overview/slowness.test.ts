@@ -32,9 +32,9 @@ test.each([
   ['a queue', 900, { ...stages, wait: 850 }, well, /^Storing a message takes 900 ms: messages are queued/],
   ['no single node', 400, { ...stages, log: 390 }, well, /no single node as the cause/],
 ] as const)('names %s', (_, ackMs, times, members, line) => {
-  const said = whatIsSlow({ ackMs, stages: times, members: [...members] })
-  if (line instanceof RegExp) expect(inEnglish(said ?? '')).toMatch(line)
-  else expect(said && inEnglish(said)).toBe(line)
+  const output = whatIsSlow({ ackMs, stages: times, members: [...members] })
+  if (line instanceof RegExp) expect(inEnglish(output ?? '')).toMatch(line)
+  else expect(output && inEnglish(output)).toBe(line)
 })
 
 test('without messages the last changes tell', () => {

@@ -42,12 +42,12 @@ export class CourierSocket extends EventEmitter implements EdgeSocket {
 /** Does what the edge node says, and yields what it lacks up to `index` at least, with the answers. */
 export async function* carry(
   { line, socket }: { line: EdgeLink; socket: CourierSocket },
-  { place, said, index }: { place: Place; said: AsyncIterable<EdgeFrame>; index: number },
+  { place, edgeFrames, index }: { place: Place; edgeFrames: AsyncIterable<EdgeFrame>; index: number },
 ): AsyncGenerator<StateFrame> {
   let unanswered = 0
   let isRead = false
   const read = async () => {
-    for await (const frame of said) {
+    for await (const frame of edgeFrames) {
       if (frame.t === 'say') unanswered += frame.said.length
       line.receive(frame)
     }

@@ -28,7 +28,7 @@ test('what still waited at an edge node that was removed is set aside for who wr
   }
   const setAside: LeftMessage[] = []
   const ended: string[] = []
-  const speakers = new ForwardedWrites({
+  const forwardedWrites = new ForwardedWrites({
     ...{ edge: 1, remote: 'courier', directory, log: { admit: () => {} } },
     ...{ has: () => false, isRemoved: true, noteShown: async () => {} },
     endSession: async ({ id }) => void ended.push(id),
@@ -51,7 +51,7 @@ test('what still waited at an edge node that was removed is set aside for who wr
     0,
     null,
   ]
-  async function* said(): AsyncGenerator<EdgeFrame> {
+  async function* edgeFrames(): AsyncGenerator<EdgeFrame> {
     yield { t: 'show', n: 0, tokenHash: 'anna', proof: null, nonce: '' }
     yield { t: 'show', n: 0, tokenHash: 'somebody', proof: null, nonce: '' }
     const hidden = directory.channels.get(idOf('c', 9))?.no ?? 0
@@ -61,7 +61,8 @@ test('what still waited at an edge node that was removed is set aside for who wr
     yield { t: 'end', n: 0, tokenHash: 't9' }
   }
   const answers: Answer[] = []
-  for await (const frame of returnQueueOfRemoved(speakers, said())) answers.push(...(frame.answers ?? []))
+  for await (const frame of returnQueueOfRemoved(forwardedWrites, edgeFrames()))
+    answers.push(...(frame.answers ?? []))
   expect(answers.map(([n, code]) => [n, code])).toEqual([
     [1, 'forbidden'],
     [2, 'unauthenticated'],

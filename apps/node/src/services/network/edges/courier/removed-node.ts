@@ -9,27 +9,27 @@ import { type ForwardedWrites, isForNow, type WaitedEntry } from '../inbound/for
  * @throws HoldfastError when it cannot be kept now; taken in again, nothing is doubled
  */
 export async function* returnQueueOfRemoved(
-  speakers: ForwardedWrites,
-  said: AsyncIterable<EdgeFrame>,
+  forwardedWrites: ForwardedWrites,
+  edgeFrames: AsyncIterable<EdgeFrame>,
 ): AsyncGenerator<StateFrame> {
-  for await (const frame of said) {
+  for await (const frame of edgeFrames) {
     if (frame.t === 'show')
-      await speakers.show(frame).catch((error: Error) => {
+      await forwardedWrites.show(frame).catch((error: Error) => {
         // What they wrote stays where it is.
         if (!(error instanceof HoldfastError) || isForNow(error)) throw error
       })
-    if (frame.t === 'end') await speakers.end(frame.tokenHash)
+    if (frame.t === 'end') await forwardedWrites.end(frame.tokenHash)
     if (frame.t !== 'say') continue
     const answers: Answer[] = []
     for (const [n, command, writtenAt, proof = null, writer = null] of frame.said)
-      answers.push(await answerTo(speakers, { n, command }, { writtenAt, proof, writer }))
+      answers.push(await answerTo(forwardedWrites, { n, command }, { writtenAt, proof, writer }))
     yield { t: 'state', at: 0, index: 0, answers }
   }
 }
 
 /** A refusal, unless the entry had come home before. */
 const answerTo = (
-  speakers: ForwardedWrites,
+  forwardedWrites: ForwardedWrites,
   { n, command }: { n: number; command: unknown },
   waited: WaitedEntry,
 ): Promise<Answer> =>
@@ -39,5 +39,5 @@ const answerTo = (
       else if (isForNow(error)) reject(error)
       else resolve([n, error.code, error.message, error.retryAfterMs])
     }
-    speakers.say(command, { ...waited, settled, isOpen: () => true }).catch(reject)
+    forwardedWrites.say(command, { ...waited, settled, isOpen: () => true }).catch(reject)
   })

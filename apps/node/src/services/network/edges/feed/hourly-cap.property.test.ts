@@ -132,8 +132,8 @@ class Site implements Disposable {
       ...{ clock: { now: () => ++this.#now + this.aheadMs }, version: '1' },
       isTextUsedUp: () => this.isTextUsedUp,
     })
-    const said = JSON.stringify({ t: 'place', place: this.state.place() })
-    this.#follower.begin(placeSchema.parse(JSON.parse(said)).place)
+    const message = JSON.stringify({ t: 'place', place: this.state.place() })
+    this.#follower.begin(placeSchema.parse(JSON.parse(message)).place)
     return this.#follower
   }
 

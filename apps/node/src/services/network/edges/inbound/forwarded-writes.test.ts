@@ -29,7 +29,7 @@ test.each([
     const conversations = {
       perform: (_by: unknown, _frame: unknown, settled: Settled) => settled(null, { seq: 1 }, 0),
     }
-    const speakers = new ForwardedWrites({
+    const forwardedWrites = new ForwardedWrites({
       ...{ edge: 1, remote: '', directory, has: () => true, log: { admit: () => {} } },
       sessions: sessions as unknown as SessionGuard,
       conversations: conversations as unknown as Conversations,
@@ -41,12 +41,12 @@ test.each([
       openDirect: async () => {},
       setAside: async () => {},
     })
-    await speakers.show({ tokenHash: '', proof: 'proof', nonce: '' })
+    await forwardedWrites.show({ tokenHash: '', proof: 'proof', nonce: '' })
     const changedAt = directory.people.get(anna)?.updatedAt ?? 0
     const say = () =>
       new Promise((resolve) => {
         const settled: Settled = (error) => resolve(error?.code ?? 'stored')
-        void speakers.say([0, 1, 2, 'id', 'text', 0, null], {
+        void forwardedWrites.say([0, 1, 2, 'id', 'text', 0, null], {
           writtenAt: null,
           proof: 'signed',
           writer: { person: anna, changedAt, channel: idOf('c', 1), session: 'of the site' },
@@ -56,7 +56,7 @@ test.each([
       })
     expect(await say()).toBe('stored')
     expect(machine.control(command, { id: anna, ...payload })).toEqual({ value: null })
-    speakers.revalidate()
+    forwardedWrites.revalidate()
     expect(await say()).toBe('forbidden')
   },
 )
@@ -69,7 +69,7 @@ test('an edge node is not believed: no other command, no other channel, and noth
     admitsAlarms: () => false,
   }
   const setAside: string[] = []
-  const speakers = new ForwardedWrites({
+  const forwardedWrites = new ForwardedWrites({
     ...{ edge: 1, remote: '', directory: machine.machine.directory, log: { admit: () => {} } },
     ...{
       has: (no) => no === 1,
@@ -84,13 +84,15 @@ test('an edge node is not believed: no other command, no other channel, and noth
     openDirect: async () => {},
     setAside: async ({ id }) => void setAside.push(id),
   })
-  await speakers.show({ tokenHash: '', proof: null, nonce: '' })
+  await forwardedWrites.show({ tokenHash: '', proof: null, nonce: '' })
   const say = (command: unknown, session?: string | null) =>
     new Promise((resolve, reject) => {
       const writer =
         session === undefined ? null : { person: idOf('p', 1), changedAt: 0, channel: idOf('c', 1), session }
       const settled: Settled = (error) => resolve(error?.code)
-      speakers.say(command, { writtenAt: 1, proof: null, writer, settled, isOpen: () => true }).catch(reject)
+      forwardedWrites
+        .say(command, { writtenAt: 1, proof: null, writer, settled, isOpen: () => true })
+        .catch(reject)
     })
   expect(await say([4, 'person.suspend', { id: anna, name: 'anna', remote: '' }, { id: anna }])).toBe(
     'bad-request',
@@ -107,7 +109,7 @@ test("a program's refused message keeps its ID and values, so that an erasure fi
   const { directory } = machine.machine
   directory.people.get(anna).can = ['send']
   const setAside: LeftMessage[] = []
-  const speakers = new ForwardedWrites({
+  const forwardedWrites = new ForwardedWrites({
     ...{ edge: 1, remote: '', directory, has: () => true, wasThere: () => true },
     sessions: { demandNetwork: () => {}, find: () => null } as unknown as SessionGuard,
     conversations: { sentBefore: () => null } as unknown as Conversations,
@@ -116,7 +118,7 @@ test("a program's refused message keeps its ID and values, so that an erasure fi
   const { body, nodeText } = bodyFields(joinTexts([personValue({ id: idOf('p', 1), displayName: 'Zoe' })]))
   const operation = operationOf({ t: 'send', channel: idOf('c', 1), id: 'alert', body }, 1, 2)
   const writer = { person: anna, changedAt: 0, channel: idOf('c', 1), session: 'ended' }
-  await speakers.say(JSON.parse(operationText({ ...operation, data: { nodeText } })), {
+  await forwardedWrites.say(JSON.parse(operationText({ ...operation, data: { nodeText } })), {
     ...{ writtenAt: 1, proof: null, writer, settled: () => {}, isOpen: () => true },
   })
   expect(setAside).toMatchObject([{ body, operation: { nodeText } }])
@@ -136,7 +138,7 @@ test("a pager's credential authorizes only acknowledgements, and only while the 
   const conversations = {
     perform: (_by: unknown, _frame: unknown, settled: Settled) => settled(null, { seq: 1 }, 0),
   }
-  const speakers = new ForwardedWrites({
+  const forwardedWrites = new ForwardedWrites({
     ...{ edge: 1, remote: '', directory, has: () => true, log: { admit: () => {} }, clock: { now: () => 0 } },
     sessions: { find: async () => directory.sessionsByHash.get('c') } as unknown as SessionGuard,
     conversations: conversations as unknown as Conversations,
@@ -147,18 +149,24 @@ test("a pager's credential authorizes only acknowledgements, and only while the 
     openDirect: async () => {},
     setAside: async () => {},
   })
-  await speakers.show({ tokenHash: 'c', proof: null, nonce: '' })
+  await forwardedWrites.show({ tokenHash: 'c', proof: null, nonce: '' })
   const say = (frame: OperationFrame) =>
     new Promise((resolve) => {
       const settled: Settled = (error) => resolve(error?.code ?? 'stored')
       const command = JSON.parse(operationText(operationOf(frame, 1, 2)))
-      void speakers.say(command, { writtenAt: null, proof: null, writer: null, settled, isOpen: () => true })
+      void forwardedWrites.say(command, {
+        writtenAt: null,
+        proof: null,
+        writer: null,
+        settled,
+        isOpen: () => true,
+      })
     })
   const target = { channel: idOf('c', 1), id: 'id', seq: 1 }
   expect(await say({ t: 'acknowledge', ...target })).toBe('stored')
   expect(await say({ t: 'delete', ...target })).toBe('unauthenticated')
   machine.control('device.revoke', { id: pager.id, reason: '' })
-  speakers.revalidate()
+  forwardedWrites.revalidate()
   expect(await say({ t: 'acknowledge', ...target })).toBe('unauthenticated')
 })
 
@@ -174,7 +182,7 @@ test("an edge node posts as the alerts' program only in its own channels that ha
   const conversations = {
     perform: (_by: unknown, _frame: unknown, settled: Settled) => settled(null, { seq: 1 }, 0),
   }
-  const speakers = new ForwardedWrites({
+  const forwardedWrites = new ForwardedWrites({
     ...{ edge: 1, remote: '', directory, log: { admit: () => {} }, clock: { now: () => 0 } },
     has: (no) => no !== 3,
     sessions: { demandNetwork: () => {} } as unknown as SessionGuard,
@@ -192,7 +200,13 @@ test("an edge node posts as the alerts' program only in its own channels that ha
       const settled: Settled = (error) => resolve(error?.code ?? 'stored')
       const frame = { ...fields, channel: idOf('c', no), id: 'id' }
       const command = JSON.parse(operationText(operationOf(frame, no, senderNo)))
-      void speakers.say(command, { writtenAt: null, proof: null, writer: null, settled, isOpen: () => true })
+      void forwardedWrites.say(command, {
+        writtenAt: null,
+        proof: null,
+        writer: null,
+        settled,
+        isOpen: () => true,
+      })
     })
   const post = { t: 'send', body: 'Alert' } as const
   expect(await forward(1, post)).toBe('stored')

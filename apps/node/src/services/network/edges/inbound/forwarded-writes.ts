@@ -95,7 +95,7 @@ interface Saying {
   meanwhile?: () => Promise<void>
 }
 
-interface Speaker {
+interface DelegatedSession {
   participant: Participant
   /** What was shown of them at the edge, and whether it still holds. */
   proofs: Map<string, () => boolean>
@@ -111,7 +111,7 @@ interface Speaker {
  */
 export class ForwardedWrites {
   readonly #o: ForwardedWritesOptions
-  readonly #speakers = new Map<number, Speaker>()
+  readonly #delegatedSessions = new Map<number, DelegatedSession>()
 
   constructor(options: ForwardedWritesOptions) {
     this.#o = options
@@ -132,7 +132,7 @@ export class ForwardedWrites {
     // The edge asks for the session first, to check the proof of its device.
     if (session.deviceId !== null && proof === null) return
     const caller = await sessions.authenticateAtEdge({ tokenHash, proof, nonce, remote })
-    const open = { ...caller, talks: true }
+    const open = { ...caller, isChat: true }
     this.#believe(caller.personId, caller.sessionId, () => sessions.judge(open) === null)
   }
 
@@ -157,25 +157,25 @@ export class ForwardedWrites {
     if (isGood()) this.#believe(personId, id, isGood).pagers.add(id)
   }
 
-  #believe(personId: string, by: string, isGood: () => boolean): Speaker {
-    const speaker = this.#speakerOf(personId)
-    speaker.proofs.set(by, isGood)
-    return speaker
+  #believe(personId: string, by: string, isGood: () => boolean): DelegatedSession {
+    const delegated = this.#sessionOf(personId)
+    delegated.proofs.set(by, isGood)
+    return delegated
   }
 
-  #speakerOf(personId: string): Speaker {
+  #sessionOf(personId: string): DelegatedSession {
     const personNo = this.#o.directory.people.get(personId)?.no ?? 0
     const { edge, isGateway } = this.#o
     // The log serves its lanes in turns, so a lane per person would shuffle the site's queue. A gateway has no queue.
     const lane = isGateway ? undefined : `edge ${edge}`
-    const speaker = this.#speakers.get(personNo) ?? {
+    const delegated = this.#delegatedSessions.get(personNo) ?? {
       participant: { personNo, personId, ownRead: new Map(), closed: false, edge, lane },
       proofs: new Map(),
       devices: new Set(),
       pagers: new Set(),
     }
-    this.#speakers.set(personNo, speaker)
-    return speaker
+    this.#delegatedSessions.set(personNo, delegated)
+    return delegated
   }
 
   /** Whether an entry that is refused so stays undecided. */
@@ -185,25 +185,25 @@ export class ForwardedWrites {
 
   /** Ids of the sessions that are in use at the edge. */
   *open(): Iterable<string> {
-    for (const { proofs } of this.#speakers.values()) yield* proofs.keys()
+    for (const { proofs } of this.#delegatedSessions.values()) yield* proofs.keys()
   }
 
   /** Ends to speak for people who may not any more. */
   revalidate(isAffected = everyone): void {
-    for (const [no, { proofs }] of this.#speakers) {
+    for (const [no, { proofs }] of this.#delegatedSessions) {
       if (!isAffected({ personId: this.#o.directory.peopleByNo.get(no)?.id ?? '' })) continue
       for (const [id, isGood] of proofs) if (!isGood()) proofs.delete(id)
-      if (proofs.size === 0) this.#speakers.delete(no)
+      if (proofs.size === 0) this.#delegatedSessions.delete(no)
     }
   }
 
   mark(receipts: readonly ReceiptRow[]): void {
     const { directory, conversations, has } = this.#o
     for (const [channelNo, personNo, delivered, read] of receipts) {
-      const speaker = this.#speakers.get(personNo)
+      const delegated = this.#delegatedSessions.get(personNo)
       const channel = directory.channelsByNo.get(channelNo)
-      if (speaker && channel && isMember(channel, personNo) && has(channelNo))
-        conversations.mark(speaker.participant, { channel: channel.id, delivered, read })
+      if (delegated && channel && isMember(channel, personNo) && has(channelNo))
+        conversations.mark(delegated.participant, { channel: channel.id, delivered, read })
     }
   }
 
@@ -261,7 +261,7 @@ export class ForwardedWrites {
     })
     if (!isProvisional(operation.channelNo) && !this.#o.has(operation.channelNo))
       throw new HoldfastError('forbidden', 'This edge node does not serve this channel.')
-    if (!this.#speakers.has(operation.personNo)) throw notHeard()
+    if (!this.#delegatedSessions.has(operation.personNo)) throw notHeard()
     return operation.personNo
   }
 
@@ -288,19 +288,19 @@ export class ForwardedWrites {
         "The core was rolled back to a state in which this message's sender, session or channel does not exist.",
       )
     if (person === undefined || channelId === undefined) return false
-    const speaker = this.#speakers.get(personNo)
+    const delegated = this.#delegatedSessions.get(personNo)
     const session = writer?.session ?? null
-    const isOpen = session === null || speaker?.proofs.has(session) || (await this.#isOpen(session))
+    const isOpen = session === null || delegated?.proofs.has(session) || (await this.#isOpen(session))
     const authorizes = (id: string) =>
-      !speaker?.devices.has(id) && (!speaker?.pagers.has(id) || isPagerOperation(operation))
-    if (isOpen && [...(speaker?.proofs.keys() ?? [])].some(authorizes)) return false
+      !delegated?.devices.has(id) && (!delegated?.pagers.has(id) || isPagerOperation(operation))
+    if (isOpen && [...(delegated?.proofs.keys() ?? [])].some(authorizes)) return false
     const isValid = isOpen || session === deviceSession
     if (
       isValid &&
       (isAlarm(operation, person) || isOfAlarmProgram(operation)) &&
       sessions.admitsAlarms(person)
     ) {
-      this.#speakerOf(person.id)
+      this.#sessionOf(person.id)
       return false
     }
     const isAlert =
@@ -308,7 +308,7 @@ export class ForwardedWrites {
     if (isAlert && (this.#o.isGateway || !hasRingingRule(directory, channelNo)))
       throw new HoldfastError('forbidden', 'No delivery rule lets this edge node ring in this channel.')
     if (isValid && (isAlert || isHeartbeatAlarm(operation, person, directory))) {
-      this.#speakerOf(person.id)
+      this.#sessionOf(person.id)
       return false
     }
     // The site has let them in by the password that it knew.
@@ -357,9 +357,9 @@ export class ForwardedWrites {
   ): void {
     const { directory, conversations, log, clock, has, wasSetAside } = this.#o
     const { personNo, clientId: id, target } = operation
-    const speaker = this.#speakers.get(personNo)
+    const delegated = this.#delegatedSessions.get(personNo)
     const person = directory.peopleByNo.get(personNo)
-    if (speaker === undefined || person === undefined) throw notHeard()
+    if (delegated === undefined || person === undefined) throw notHeard()
     if (this.#o.isRemoved)
       throw new HoldfastError('forbidden', 'The edge node was removed before this message reached the core.')
     if (writtenAt !== null && wasSetAside(person.id, id))
@@ -385,7 +385,7 @@ export class ForwardedWrites {
       ...(person.can && { can: person.can }),
     })
     if (refusal !== null && !isAlarm(operation, person)) throw refusal
-    const participant = isOffline ? { ...speaker.participant, isOffline } : speaker.participant
+    const participant = isOffline ? { ...delegated.participant, isOffline } : delegated.participant
     log.admit(participant.lane ?? person.id)
     if (writtenAt === null) conversations.perform(participant, frame, settled)
     else if (frame.t === 'acknowledge')
@@ -423,7 +423,7 @@ export class ForwardedWrites {
     if (from === undefined) this.#o.onUnknown?.()
     if (from === undefined && writer !== null) return answer(new HoldfastError('conflict', unknownWriter))
     if (at === null || from === undefined || refusal.code === 'unauthenticated') return answer(refusal)
-    if (!this.#speakers.has(from.no) && !wasThere(from.id) && !isPostingProgram(from))
+    if (!this.#delegatedSessions.has(from.no) && !wasThere(from.id) && !isPostingProgram(from))
       return answer(notHeard())
     const peer = writer?.peer
     const byId = writer ? directory.channels.get(writer.channel) : directory.channelsByNo.get(channelNo)

@@ -52,7 +52,7 @@ async function startSite() {
   }
   const undelivered: LeftMessage[] = []
   const feed = new Feed(core.db, directory)
-  const speakers = new ForwardedWrites({
+  const forwardedWrites = new ForwardedWrites({
     ...{ edge: directory.edges.get(edgeId)?.no ?? 0, remote: '', directory, log, conversations },
     ...{ clock: { now: () => 0 }, has: () => true, wasThere: () => true, wasSetAside: () => false },
     ...{ noteShown: async () => {}, endSession: async () => {} },
@@ -62,7 +62,8 @@ async function startSite() {
     openDirect: async () => {},
     setAside: async (message) => void undelivered.push(message),
   })
-  for (const no of [anna, ben]) await speakers.show({ tokenHash: idOf('p', no), proof: null, nonce: '' })
+  for (const no of [anna, ben])
+    await forwardedWrites.show({ tokenHash: idOf('p', no), proof: null, nonce: '' })
   const proposed: string[] = []
   const commit = async () => {
     await nextTurn()
@@ -85,16 +86,16 @@ async function startSite() {
     let open = entries.length
     const saying = async () => {
       for (const { command, ...waited } of entries)
-        await speakers.say(command, {
+        await forwardedWrites.say(command, {
           ...waited,
           proof: null,
           settled: () => void open--,
           isOpen: () => true,
         })
     }
-    const said = saying()
+    const forwarded = saying()
     while (open > 0) await commit()
-    await said
+    await forwarded
   }
   return {
     ...{ core, edge, queue, queued, forward, proposed, undelivered },

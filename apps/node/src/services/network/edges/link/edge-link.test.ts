@@ -73,15 +73,15 @@ function startCore(failure?: HoldfastError, isGateway = false) {
     const line = new EdgeLink({
       ...{ socket, wire: socket, settings, clock, follower, log, logger, certify: () => Promise.reject() },
       ...{ streams: new LinkStreams({ wake: () => {} }), usage: new LinkUsage(clock, settings) },
-      speakers: forwardedWritesFor(core, edge, { remote: '', has: () => true, isGateway }),
+      forwardedWrites: forwardedWritesFor(core, edge, { remote: '', has: () => true, isGateway }),
     })
-    async function* said(): AsyncGenerator<EdgeFrame> {
+    async function* edgeFrames(): AsyncGenerator<EdgeFrame> {
       yield { t: 'show', n: 0, tokenHash: '', proof: null, nonce: '' }
       yield { t: 'say', said: commands.map((command, i) => [i + 1, command, writtenAt, null, writer]) }
     }
     const place = { index: 0, version: '', branch: '', heads: [] }
     const answers: Answer[] = []
-    for await (const frame of carry({ line, socket }, { place, said: said(), index: 0 })) {
+    for await (const frame of carry({ line, socket }, { place, edgeFrames: edgeFrames(), index: 0 })) {
       answers.push(...(frame.answers ?? []).filter(([n]) => n > 0))
       if (answers.length === commands.length) break
     }

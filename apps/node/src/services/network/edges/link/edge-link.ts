@@ -41,7 +41,7 @@ export interface EdgeLinkOptions {
   settings: () => LineSettings
   clock: Pick<Clock, 'monotonic'>
   follower: Replicator
-  speakers: ForwardedWrites
+  forwardedWrites: ForwardedWrites
   /** Absent if the edge node gets no forwarded pages. */
   pagers?: PagerLink | undefined
   unstored?: Pick<UnstoredFeed, 'take'>
@@ -53,7 +53,7 @@ export interface EdgeLinkOptions {
 /** Home's end of the line to one edge node: frames go out one after the other, and come in so. */
 export class EdgeLink {
   readonly follower: Replicator
-  readonly speakers: ForwardedWrites
+  readonly forwardedWrites: ForwardedWrites
   readonly #o: EdgeLinkOptions
   readonly #paced: PacedLink
   /** What the edge node goes by until it hears something else. */
@@ -71,7 +71,7 @@ export class EdgeLink {
   constructor(options: EdgeLinkOptions) {
     this.#o = options
     this.follower = options.follower
-    this.speakers = options.speakers
+    this.forwardedWrites = options.forwardedWrites
     const own = { next: (kind: LineClass) => text(this.#next(kind)) }
     const state = { next: (kind: LineClass, room: number) => text(this.#nextState(kind, room)) }
     const pages = {
@@ -185,17 +185,21 @@ export class EdgeLink {
   async #handle(frame: EdgeFrame): Promise<void> {
     if (frame.t === 'say')
       for (const [n, command, writtenAt, proof = null, writer = null] of frame.said)
-        await this.speakers.say(command, {
+        await this.forwardedWrites.say(command, {
           writtenAt,
           proof,
           writer,
-          settled: this.#settled(n, () => this.speakers.channelOf(channelOf(command), writer)?.no ?? 0),
+          settled: this.#settled(
+            n,
+            () => this.forwardedWrites.channelOf(channelOf(command), writer)?.no ?? 0,
+          ),
           isOpen: () => this.#isOpen,
           meanwhile: () => this.#takeShown(),
         })
-    else if (frame.t === 'marks') this.speakers.mark(frame.marks)
-    else if (frame.t === 'show') await this.#answerWith(frame.n, () => this.speakers.show(frame))
-    else if (frame.t === 'end') await this.#answerWith(frame.n, () => this.speakers.end(frame.tokenHash))
+    else if (frame.t === 'marks') this.forwardedWrites.mark(frame.marks)
+    else if (frame.t === 'show') await this.#answerWith(frame.n, () => this.forwardedWrites.show(frame))
+    else if (frame.t === 'end')
+      await this.#answerWith(frame.n, () => this.forwardedWrites.end(frame.tokenHash))
     else if (frame.t === 'certify') await this.#answerWith(frame.n, () => this.#o.certify(frame))
     else if (frame.t === 'pager')
       await this.#answerWith(frame.n, async () => this.#o.pagers?.handle(frame.request))
@@ -214,7 +218,7 @@ export class EdgeLink {
     return (error, { seq, duplicate }, at) => {
       if (error === null) this.#answer([n, duplicate ? { seq, duplicate } : seq, at], [channelNo(), seq])
       // Whether it is stored nobody knows: the edge says it again on its next line, where it is stored once.
-      else if (this.speakers.waitsFor(error)) this.#o.socket.terminate()
+      else if (this.forwardedWrites.waitsFor(error)) this.#o.socket.terminate()
       else this.#refuse(n, error)
     }
   }

@@ -138,7 +138,7 @@ export class EdgeLinks implements Part {
     this.#relays = new RelayLinks({ ...options, authorities: () => this.#authorities() })
     const lines = () => [...this.#links.values()].map(({ line }) => line)
     const revalidate = (isAffected = everyone) => {
-      for (const { speakers } of lines()) speakers.revalidate(isAffected)
+      for (const { forwardedWrites } of lines()) forwardedWrites.revalidate(isAffected)
     }
     this.committed = {
       // The edges come back at once, and learn what both have in common.
@@ -204,7 +204,7 @@ export class EdgeLinks implements Part {
 
   /** Ids of the sessions that are in use at edge nodes which follow this node. */
   *openSessions(): Iterable<string> {
-    for (const { line } of this.#links.values()) yield* line.speakers.open()
+    for (const { line } of this.#links.values()) yield* line.forwardedWrites.open()
   }
 
   /**
@@ -216,13 +216,13 @@ export class EdgeLinks implements Part {
     const { place } = placeSchema.parse(first)
     await this.#catchUp()
     const edge = this.#o.directory.edges.get(edgeId)
-    async function* said(): AsyncGenerator<EdgeFrame> {
+    async function* edgeFrames(): AsyncGenerator<EdgeFrame> {
       for await (const frame of frames) yield spoken.parse(frame) as EdgeFrame
     }
     if (edge === undefined) {
       yield* returnQueueOfRemoved(
         forwardedWritesFor(this.#o, this.registry.removed(edgeId), { remote: 'courier', isRemoved: true }),
-        said(),
+        edgeFrames(),
       )
       return
     }
@@ -238,7 +238,7 @@ export class EdgeLinks implements Part {
     const key = `courier ${edge.id}`
     this.#links.set(key, { line, socket })
     try {
-      yield* carry({ line, socket }, { place, said: said(), index: this.#o.log.index })
+      yield* carry({ line, socket }, { place, edgeFrames: edgeFrames(), index: this.#o.log.index })
     } finally {
       this.#links.delete(key)
       socket.terminate()
@@ -384,7 +384,7 @@ export class EdgeLinks implements Part {
     const site: SiteLink = {
       ...{ edgeId: edge.id, remote, usage },
       hasChannel: (no) => follower.has(no),
-      authorOf: (write) => speakers.authorOf(write),
+      authorOf: (write) => forwardedWrites.authorOf(write),
     }
     const streams = new LinkStreams({
       wake: () => line.wake(),
@@ -398,7 +398,7 @@ export class EdgeLinks implements Part {
       this.#unrecorded.add(edge.id, sessionId)
       follower.addUnrecorded(sessionId)
     }
-    const speakers = forwardedWritesFor(this.#o, edge, {
+    const forwardedWrites = forwardedWritesFor(this.#o, edge, {
       remote,
       isGateway: edge.isGateway,
       ...(edge.isGateway && !isCourier && { onUnrecorded }),
@@ -422,7 +422,7 @@ export class EdgeLinks implements Part {
       clock,
       settings: () => this.#settings(edge.id),
       follower,
-      speakers,
+      forwardedWrites,
       pagers,
       unstored,
       log,

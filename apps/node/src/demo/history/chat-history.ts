@@ -1,5 +1,5 @@
 /** What was said in the past weeks, as steps of the history. */
-import { type Conversation, directTalk, talk } from '../conversations.ts'
+import { type Conversation, channelConversations, directChats } from '../conversations.ts'
 import { weatherChannel, weatherMast } from '../equipment.ts'
 import { channels, type DemoChannel, directs, ownerName, people } from '../facility.ts'
 import { between, misspelt, pick, type Random, spoken, weatherReport } from '../wording.ts'
@@ -31,7 +31,7 @@ export interface Place {
 }
 
 /** Who may write in the channel. */
-export function speakersOf(channel: DemoChannel): string[] {
+export function authorsOf(channel: DemoChannel): string[] {
   if (channel.kind === 'announcement') return [channel.by, ...(channel.posters ?? [])]
   const inGroups = people
     .filter((person) => person.groups.some((group) => channel.groups.includes(group)))
@@ -43,7 +43,7 @@ export function speakersOf(channel: DemoChannel): string[] {
 }
 
 /** Steps of all talk up to `now`. */
-export function talkSteps(options: {
+export function chatSteps(options: {
   now: number
   random: Random
   placeOf: (name: string) => Place
@@ -53,25 +53,23 @@ export function talkSteps(options: {
   const steps: Step[] = []
   const total = channels.reduce((sum, channel) => sum + channel.weight, 0)
   for (const channel of channels) {
-    const stock = talk[channel.name] ?? []
+    const stock = channelConversations[channel.name] ?? []
     const count = Math.round((channel.weight / total) * conversations)
     for (let i = 0; i < count; i++) {
       const startAt = channel.archived ? drillTime(now, random) : timeOf(now, random, i < 2)
-      const speakers = cast(speakersOf(channel), { random, recent: i < 2 })
-      steps.push(
-        ...conversationSteps({ place: placeOf(channel.name), stock, speakers, startAt, now, random }),
-      )
+      const authors = cast(authorsOf(channel), { random, recent: i < 2 })
+      steps.push(...conversationSteps({ place: placeOf(channel.name), stock, authors, startAt, now, random }))
     }
   }
   for (const [a, b] of directs) {
     for (let i = 0; i < directConversations; i++) {
       const startAt = timeOf(now, random, i === 0)
-      const speakers = random() < 0.5 ? [a, b] : [b, a]
+      const authors = random() < 0.5 ? [a, b] : [b, a]
       steps.push(
         ...conversationSteps({
           place: directPlaceOf(a, b),
-          stock: directTalk,
-          speakers,
+          stock: directChats,
+          authors,
           startAt,
           now,
           random,
@@ -114,21 +112,21 @@ function drillTime(now: number, random: Random): number {
 function conversationSteps(options: {
   place: Place
   stock: readonly Conversation[]
-  speakers: readonly string[]
+  authors: readonly string[]
   startAt: number
   now: number
   random: Random
 }): Step[] {
-  const { place, stock, speakers, now, random } = options
+  const { place, stock, authors, now, random } = options
   const steps: Step[] = []
   let at = options.startAt
   let before: { seq: number } | null = null
   for (const line of spoken(pick(random, stock), random)) {
-    const letter = line.speaker.charCodeAt(0) - 'a'.charCodeAt(0)
-    const from = speakers[letter % speakers.length]
+    const letter = line.author.charCodeAt(0) - 'a'.charCodeAt(0)
+    const from = authors[letter % authors.length]
     if (from === undefined) continue
     // Its sequence is known once it is applied; what answers, edits or deletes it comes later.
-    const said = { seq: 0 }
+    const posted = { seq: 0 }
     const answered = line.answersLineBefore ? before : null
     const edited = random() < editedShare
     const text = edited ? misspelt(line.text) : line.text
@@ -137,18 +135,18 @@ function conversationSteps(options: {
       at,
       apply: async (history) => {
         const reply = answered?.seq ?? null
-        said.seq = await history.send(place.id, from, text, { priority: line.priority, reply })
+        posted.seq = await history.send(place.id, from, text, { priority: line.priority, reply })
       },
     })
     const changedAt = Math.min(at + 1 + between(random, 15, 80) * 1000, now - minuteMs)
     if (edited)
       steps.push({
         at: changedAt,
-        apply: (history) => history.edit(place.id, from, said.seq, line.text),
+        apply: (history) => history.edit(place.id, from, posted.seq, line.text),
       })
     else if (random() < deletedShare)
-      steps.push({ at: changedAt, apply: (history) => history.delete(place.id, from, said.seq) })
-    before = said
+      steps.push({ at: changedAt, apply: (history) => history.delete(place.id, from, posted.seq) })
+    before = posted
     at += between(random, 12, 140) * 1000
   }
   return steps
