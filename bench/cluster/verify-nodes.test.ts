@@ -42,10 +42,10 @@ function insert(db: ReturnType<typeof openDatabase>, table: string, given: Recor
       .map(({ name, type }) => [name, name in given ? given[name] : type === 'TEXT' ? '' : 0]),
   )
   const names = Object.keys(row)
-  const places = names.map(() => '?').join()
-  db.prepare(`INSERT INTO ${table} (${names.map((name) => `"${name}"`).join()}) VALUES (${places})`).run(
-    ...Object.values(row),
-  )
+  const placeholders = names.map(() => '?').join()
+  db.prepare(
+    `INSERT INTO ${table} (${names.map((name) => `"${name}"`).join()}) VALUES (${placeholders})`,
+  ).run(...Object.values(row))
 }
 
 function acknowledged(messages: string[]): LoadResult {

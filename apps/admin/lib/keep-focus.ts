@@ -18,7 +18,7 @@ const control = 'button, a, input, select, summary'
 /** An alarm's button, which only the user may focus. */
 const guarded = '[data-guarded]'
 /** More than the number of layers that can be open at once. */
-const maxPlaces = 8
+const maxPositions = 8
 
 /** A focused element and its ancestors, innermost first. A removed element no longer knows them. */
 type Place = { element: HTMLElement; neighbours: HTMLElement[] }[]
@@ -57,8 +57,8 @@ function focus(element: HTMLElement): boolean {
  * The successors of the last place, best first.
  * @param avoided a selector of the elements that must not get the focus back
  */
-function* successors(places: readonly Place[], avoided: string): Generator<HTMLElement> {
-  for (const [depth, { element, neighbours }] of (places.at(-1) ?? []).entries()) {
+function* successors(positions: readonly Place[], avoided: string): Generator<HTMLElement> {
+  for (const [depth, { element, neighbours }] of (positions.at(-1) ?? []).entries()) {
     if (isUsable(element)) {
       if (depth === 0 ? !element.matches(avoided) : element.matches(container)) yield element
       continue
@@ -69,7 +69,7 @@ function* successors(places: readonly Place[], avoided: string): Generator<HTMLE
     const isInterruption = element.dataset.focusLayer === 'interruption'
     // On a touch screen, a text field would raise the keyboard.
     const field = matchMedia('(pointer: coarse)').matches ? ', textarea, input' : ''
-    yield* successors(places.slice(0, -1), `${avoided}${field}${isInterruption ? `, ${control}` : ''}`)
+    yield* successors(positions.slice(0, -1), `${avoided}${field}${isInterruption ? `, ${control}` : ''}`)
   }
 }
 
@@ -84,7 +84,7 @@ function returnWhenEnabled(disabled: HTMLElement, standIn: HTMLElement): void {
 /** Returns the function that stops it. */
 export function keepFocus(): () => void {
   /** The last focus in each layer, in the order of their use. */
-  let places: Place[] = []
+  let positions: Place[] = []
   let watched: HTMLElement | null = null
   /** A key that is held down would repeat at the successor. */
   let ignoresRepeats = false
@@ -104,7 +104,7 @@ export function keepFocus(): () => void {
     watched = null
     ignoresRepeats = true
     const main = [...document.querySelectorAll('main')].filter(isUsable)
-    const successor = [...successors(places, guarded), ...main].find(focus)
+    const successor = [...successors(positions, guarded), ...main].find(focus)
     if (successor && lost.isConnected && lost.matches(`:disabled:not(${guarded})`))
       returnWhenEnabled(lost, successor)
   }
@@ -115,10 +115,10 @@ export function keepFocus(): () => void {
   const onFocus = ({ target }: FocusEvent) => {
     if (!(target instanceof HTMLElement)) return
     const place = placeOf(target)
-    const others = places.filter(
+    const others = positions.filter(
       (each) => layerOf(each) !== layerOf(place) && layerOf(each)?.isConnected !== false,
     )
-    places = [...others, place].slice(-maxPlaces)
+    positions = [...others, place].slice(-maxPositions)
     watched = target
     observer.disconnect()
     for (const { element } of place)
@@ -126,8 +126,8 @@ export function keepFocus(): () => void {
   }
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.key === 'F6') {
-      departure ??= places
-      places = departure
+      departure ??= positions
+      positions = departure
     } else if (event.key !== 'Shift' && event.key !== 'Control') departure = null
     ignoresRepeats &&= event.repeat
     if (!ignoresRepeats || (event.key !== 'Enter' && event.key !== ' ')) return

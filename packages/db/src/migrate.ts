@@ -197,9 +197,9 @@ function checkReferences(db: Database.Database, applied: Migration[]): void {
   }[]
   if (violations.length === 0) return
   const named = violations.slice(0, namedViolations)
-  const places = named.map(({ table, rowid, parent }) => `${table} row ${rowid} without its ${parent}`)
+  const locations = named.map(({ table, rowid, parent }) => `${table} row ${rowid} without its ${parent}`)
   throw fault('failed', db, applied.at(-1)?.name ?? '', {
-    what: `has ${violations.length} broken references (${places.join(', ')}) and was not changed`,
+    what: `has ${violations.length} broken references (${locations.join(', ')}) and was not changed`,
     fix: 'restore a backup',
   })
 }

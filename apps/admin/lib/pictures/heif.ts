@@ -38,10 +38,10 @@ function itemsOf(picture: Uint8Array): Item[] {
   const meta = [...boxes(picture)].find(({ name }) => name === 'meta')
   if (meta === undefined) return []
   const inner = new Map([...boxes(meta.content.subarray(4))].map(({ name, content }) => [name, content]))
-  const [infos, places] = [inner.get('iinf'), inner.get('iloc')]
-  if (infos === undefined || places === undefined) return []
+  const [infos, locations] = [inner.get('iinf'), inner.get('iloc')]
+  if (infos === undefined || locations === undefined) return []
   const kinds = kindsOf(infos)
-  return [...extentsOf(places)].flatMap(({ id, isInside, extents }) => {
+  return [...extentsOf(locations)].flatMap(({ id, isInside, extents }) => {
     const kind = kinds.get(id)
     const source = isInside ? inner.get('idat') : picture
     if (kind === undefined || source === undefined) return []
@@ -76,8 +76,8 @@ function kindsOf(infos: Uint8Array): Map<number, Item['kind']> {
   return kinds
 }
 
-function* extentsOf(places: Uint8Array) {
-  const fields = new Fields(places)
+function* extentsOf(locations: Uint8Array) {
+  const fields = new Fields(locations)
   const version = fields.next(4) >>> 24
   const sizes = fields.next(2)
   const [offsetBytes, lengthBytes, baseBytes] = [sizes >> 12, (sizes >> 8) & 15, (sizes >> 4) & 15]

@@ -41,8 +41,8 @@ export function sitesOf({ devices, lastSite = '' }: PresenceState): string {
 }
 
 function matches(person: PresentPerson, text: string): boolean {
-  const places = [...person.devices.map((device) => device.name), sitesOf(person)]
-  return [person.name, person.displayName, ...places].some((value) => foldText(value).includes(text))
+  const locations = [...person.devices.map((device) => device.name), sitesOf(person)]
+  return [person.name, person.displayName, ...locations].some((value) => foldText(value).includes(text))
 }
 
 /** Who is here first, then by name. */

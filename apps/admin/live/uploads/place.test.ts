@@ -73,7 +73,7 @@ function heif(exif: Uint8Array, text: Uint8Array): Uint8Array<ArrayBuffer> {
         ...[number(id, 2), number(method, 2), number(0, 2), number(extents.length, 2)],
         ...extents.flatMap(([start, length]) => [number(start, 4), number(length, 4)]),
       )
-    const places = [
+    const locations = [
       place(1, 0, [at, 6]),
       place(2, 0, [at + 6, 9], [at + 15, item.length - 9]),
       place(3, 1, [0, text.length]),
@@ -91,7 +91,7 @@ function heif(exif: Uint8Array, text: Uint8Array): Uint8Array<ArrayBuffer> {
           info(2, 'Exif'),
           info(3, 'mime\0application/rdf+xml'),
         ),
-        box('iloc', number(1 << 24, 4), number(0x4400, 2), number(3, 2), ...places),
+        box('iloc', number(1 << 24, 4), number(0x4400, 2), number(3, 2), ...locations),
         box('idat', text),
       ),
       box('mdat', letters('pixels'), item),

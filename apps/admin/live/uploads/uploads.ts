@@ -32,8 +32,8 @@ export class Uploads {
   readonly #removeFile: (id: string) => void
   readonly #listeners = new Set<() => void>()
   readonly #running = new Map<number, AbortController>()
-  readonly #priorityPlaces = new Set<string>()
-  #places: ReadonlyMap<string, readonly FileUpload[]> = new Map()
+  readonly #prioritySlots = new Set<string>()
+  #byDestination: ReadonlyMap<string, readonly FileUpload[]> = new Map()
   #nextKey = Date.now()
   #restored: Promise<void> | null = null
   #isStopped = true
@@ -67,12 +67,12 @@ export class Uploads {
   }
 
   at(place: string): readonly FileUpload[] {
-    return this.#places.get(place) ?? noUploads
+    return this.#byDestination.get(place) ?? noUploads
   }
 
   /** The places that have files. */
-  get places(): string[] {
-    return [...this.#places.keys()]
+  get destinations(): string[] {
+    return [...this.#byDestination.keys()]
   }
 
   add(place: string, files: readonly File[]): void {
@@ -110,7 +110,7 @@ export class Uploads {
 
   /** Tries again what has failed, at one place or at all. */
   retry(place?: string): void {
-    for (const [each, files] of this.#places)
+    for (const [each, files] of this.#byDestination)
       if (place === undefined || each === place)
         for (const { key, failure } of files) if (failure !== null) this.#change(key, { failure: null })
     this.#pump()
@@ -124,7 +124,7 @@ export class Uploads {
 
   /** After a failover: uploads again what was sent to the lost node, which may have the only copy. */
   restartFrom(node: string): void {
-    for (const { key, begun, id } of [...this.#places.values()].flat()) {
+    for (const { key, begun, id } of [...this.#byDestination.values()].flat()) {
       if (begun === null ? id !== null : !begun.address.startsWith(`${node}/`)) continue
       this.#halt(key, 'paused')
       this.#change(key, { id: null, begun: null, sent: 0, rate: null, failure: null })
@@ -134,7 +134,7 @@ export class Uploads {
 
   /** Uploads the files of a place before all others. */
   prioritize(place: string): void {
-    this.#priorityPlaces.add(place)
+    this.#prioritySlots.add(place)
     this.#pump()
   }
 
@@ -170,7 +170,7 @@ export class Uploads {
 
   /** Gives up what is at a place. */
   drop(place: string): void {
-    this.#priorityPlaces.delete(place)
+    this.#prioritySlots.delete(place)
     this.#forget(this.at(place))
     this.#set(place, [])
     this.#pump()
@@ -201,8 +201,8 @@ export class Uploads {
 
   #pump(): void {
     if (this.#isStopped) return
-    for (const place of this.#priorityPlaces) this.#startDue(this.at(place), priorityUploadsAtOnce)
-    this.#startDue([...this.#places.values()].flat(), uploadsAtOnce)
+    for (const place of this.#prioritySlots) this.#startDue(this.at(place), priorityUploadsAtOnce)
+    this.#startDue([...this.#byDestination.values()].flat(), uploadsAtOnce)
   }
 
   #startDue(files: readonly FileUpload[], limit: number): void {
@@ -262,7 +262,7 @@ export class Uploads {
 
   /** Otherwise it would count for a day against what the person may have. */
   #takeBack(key: number): void {
-    const { id, begun } = [...this.#places.values()].flat().find((file) => file.key === key) ?? {}
+    const { id, begun } = [...this.#byDestination.values()].flat().find((file) => file.key === key) ?? {}
     // One that runs is removed when it is stopped; a whole one takes its preview along.
     const address = this.#running.has(key) ? undefined : begun?.address
     const ids = id == null ? [address?.split('/').at(-1), begun?.preview] : [id]
@@ -284,7 +284,7 @@ export class Uploads {
   }
 
   #change(key: number, change: Partial<FileUpload>): void {
-    for (const [place, files] of this.#places) {
+    for (const [place, files] of this.#byDestination) {
       const known = files.find((file) => file.key === key)
       if (known === undefined) continue
       if (known.picture !== null && change.picture !== undefined) URL.revokeObjectURL(known.picture)
@@ -299,10 +299,10 @@ export class Uploads {
   }
 
   #set(place: string, files: readonly FileUpload[]): void {
-    const places = new Map(this.#places)
-    if (files.length > 0) places.set(place, files)
-    else places.delete(place)
-    this.#places = places
+    const destinations = new Map(this.#byDestination)
+    if (files.length > 0) destinations.set(place, files)
+    else destinations.delete(place)
+    this.#byDestination = destinations
     for (const listener of this.#listeners) listener()
   }
 }

@@ -26,7 +26,7 @@ import type { Logger } from '../platform/logger.ts'
 import type { VersionGuard } from '../platform/version-window.ts'
 import type { NodeRecord } from '../state/directory.ts'
 import { interconnectPaths } from '../trust/interconnect.ts'
-import { takeNewPlace } from './join/rejoin.ts'
+import { adoptMembership } from './join/rejoin.ts'
 import { MemberKeys } from './key-rotation/member-keys.ts'
 import { LeaderTasks } from './leader-tasks.ts'
 import { Attendance } from './membership/attendance.ts'
@@ -40,7 +40,7 @@ import { quorumJob } from './quorum-job.ts'
 import { noteDivergence } from './raft-safety/divergence-note.ts'
 import { DivergenceWatch } from './raft-safety/divergence-watch.ts'
 import { compareCall, RaftCheck } from './raft-safety/raft-check.ts'
-import { adoptsOf, RaftPlaces } from './raft-safety/raft-places.ts'
+import { adoptsOf, RaftPositions } from './raft-safety/raft-positions.ts'
 import { LaterGeneration } from './recovery/later-generation.ts'
 import { newestAt } from './recovery/newest-at.ts'
 import { finishRecovery } from './recovery/pending-recovery.ts'
@@ -87,7 +87,7 @@ export class ClusterNode {
   readonly streams: Record<string, PeerStream> = {}
   private readonly o: ClusterNodeOptions
   readonly snapshots: SnapshotMaker
-  readonly places: RaftPlaces
+  readonly positions: RaftPositions
   readonly check: RaftCheck
   private readonly divergence: DivergenceWatch
   private server: PeerServer | null = null
@@ -115,15 +115,15 @@ export class ClusterNode {
     this.keys = new MemberKeys(folder)
     const paths = interconnectPaths(folder.path)
     const { nodeId } = folder.identity
-    this.places = new RaftPlaces(folder.nodeDb, clock)
-    if (folder.installation.installed) this.places.hasState()
+    this.positions = new RaftPositions(folder.nodeDb, clock)
+    if (folder.installation.installed) this.positions.hasState()
     this.ownAddress = new OwnAddress(options.values, membership.address)
     this.log = new EtcdLog({
       databaseFile: folder.clusterFile,
       nodeId,
       version,
       generation: membership.generation,
-      adopts: adoptsOf(membership, this.places),
+      adopts: adoptsOf(membership, this.positions),
       waits: true,
       // A clone of a member must not join Raft, where it would receive messages that are meant for the original.
       retired: membership.fencedBecause !== null || options.holds.has(copyHold),
@@ -152,7 +152,7 @@ export class ClusterNode {
       lost: () => this.ownAddress.lost,
       onFailure,
       onRestoreNeeded: (reason) => this.restore(reason),
-      onReport: (report) => this.places.hear(report),
+      onReport: (report) => this.positions.hear(report),
       onEtcdEnd: (why) => this.check.ended(why),
       onWritable: (writable, reason) => {
         this.hooks.writable(writable, reason)
@@ -219,7 +219,7 @@ export class ClusterNode {
       nodeId,
       etcdFolder: folder.etcdFolder,
       log: this.log,
-      places: this.places,
+      positions: this.positions,
       peers: () => this.peers(),
       leader: () => this.leaderAddress(),
       call: (...args) => this.core?.nodeCalls.call(...args) ?? Promise.reject(new Error('not started')),
@@ -230,8 +230,8 @@ export class ClusterNode {
       logger,
       holds: options.holds,
       onLeftOut: () => this.hooks.unfit(this.unfitBecause),
-      onRejoined: (place) => {
-        takeNewPlace(folder, this.places, place)
+      onRejoined: (newMembership) => {
+        adoptMembership(folder, this.positions, newMembership)
         options.restart('rejoining the cluster after losing the Raft log')
       },
       restart: options.restart,
@@ -344,7 +344,7 @@ export class ClusterNode {
   async stop(): Promise<void> {
     this.check.stop()
     this.unapplied.stop()
-    this.places.keep()
+    this.positions.keep()
     this.probe.stop()
     this.restorer.stop()
     this.links.stop()
@@ -449,7 +449,7 @@ export class ClusterNode {
     this.server?.recheck()
     this.probe.look()
     if (this.core !== null) this.divergence.look(this.core, this.peers(), this.etcdMembers)
-    this.places.keep()
+    this.positions.keep()
   }
 
   /** Keeps this node's row up to date, and records the events that occurred while the cluster was read-only. */

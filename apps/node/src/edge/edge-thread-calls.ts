@@ -2,7 +2,7 @@ import type { DirectPayload } from '../state/apply/channels.ts'
 import type { MovedReceipt } from '../state/effects.ts'
 import type { Operation } from '../state/operations/codec.ts'
 import type { ReceiptRow } from '../state/receipt-row.ts'
-import type { Place, SessionProof, StateFrame } from './link/protocol.ts'
+import type { ReplicaPosition, SessionProof, StateFrame } from './link/protocol.ts'
 import type { Batch, Kept, NewEntry, QueuedCount, QueuedWrite, Signed, Skipped } from './outbox/outbox.ts'
 import type { Followed } from './replica/replica.ts'
 import type { SessionCalls } from './sessions/session-store.ts'
@@ -26,7 +26,7 @@ export interface KeptState {
 /** Questions to the thread that writes, answered in their order. */
 export type EdgeThreadCalls = SessionCalls & {
   open: { question: null; answer: KeptState }
-  place: { question: null; answer: Place }
+  place: { question: null; answer: ReplicaPosition }
   purge: { question: null; answer: null }
   refuse: { question: string | null; answer: null }
   /** When home had the state that is here. */

@@ -27,11 +27,11 @@ async function startStore() {
 }
 
 test('regression: nothing is stored behind a frame that could not be, until home goes on from what is here', async () => {
-  const { store, place } = await startStore()
+  const { store, place: position } = await startStore()
   const failing: StateFrame = { t: 'state', at: 1, index: 10, entries: [[99, 1, []]] }
   const next: StateFrame = { t: 'state', at: 1, index: 11 }
   await Promise.allSettled([store.ask('store', [failing]), store.ask('store', [next])])
-  expect(await store.ask('place', null)).toEqual(place)
+  expect(await store.ask('place', null)).toEqual(position)
   expect(await store.ask('store', [next])).toMatchObject({ index: 11 })
 })
 

@@ -37,13 +37,13 @@ function count(
   return alarmStatistics(machine.db, { ...defaults, ...question })
 }
 
-const places = [
+const positions = [
   { name: 'stored', of: (alarms: Alarm[]) => count(alarms) },
   { name: 'queued', of: (queued: Alarm[]) => count([], { queued }) },
   { name: 'stored and queued', of: (queued: Alarm[]) => count(queued, { queued }) },
 ]
 
-test.each(places)(
+test.each(positions)(
   '$name: the first acknowledgement counts, and copies only mark their original',
   ({ of }) => {
     const reopened = alarm({ ...takenAfter(9000), firstTakenAt: 1020 })
@@ -73,7 +73,7 @@ test.each(places)(
   },
 )
 
-test.each(places)('$name: only readable alarms in the period count', ({ of }) => {
+test.each(positions)('$name: only readable alarms in the period count', ({ of }) => {
   const timed = [999, 1000, 1999, 2500, 3000, 3999, 4000].map((at) => alarm({ at }))
   expect(of([...timed, alarm({ seq: 4 }), alarm({ channelNo: 2 })])).toMatchObject({
     total: { alarms: 5 },

@@ -1,5 +1,5 @@
 /** The channels and users of edge nodes. Only a core node has the records that these functions read. */
-import { wasShownOn } from './apply/places.ts'
+import { wasShownOn } from './apply/session-locations.ts'
 import type { ChannelRecord, Directory, EdgeRecord } from './directory.ts'
 import { isUnfinishedImport } from './imports/imported.ts'
 

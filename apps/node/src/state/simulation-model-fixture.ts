@@ -9,7 +9,7 @@ import type { SentMessage } from './simulation-fixture.ts'
 export interface ModelState {
   batches: number
   /** Place of a message, as `person id`. */
-  places: Map<string, { channel: number; seq: number }>
+  positions: Map<string, { channel: number; seq: number }>
 }
 
 export interface Beginning {
@@ -19,7 +19,7 @@ export interface Beginning {
 }
 
 export function modelOf(written: readonly LogEntry[], { heads, mayPost }: Beginning): ModelState {
-  const places: ModelState['places'] = new Map()
+  const positions: ModelState['positions'] = new Map()
   const next = new Map(heads)
   let batches = 0
   for (const batch of inOrder(written)) {
@@ -27,13 +27,13 @@ export function modelOf(written: readonly LogEntry[], { heads, mayPost }: Beginn
     for (const [type, channel, person, id] of batch.c as unknown as [number, number, number, string][]) {
       // What one node says about the time, and what it would delete by it, changes no place.
       if (type !== 0) continue
-      if (places.has(`${person} ${id}`) || !mayPost(channel, person)) continue
+      if (positions.has(`${person} ${id}`) || !mayPost(channel, person)) continue
       const seq = (next.get(channel) ?? 0) + 1
       next.set(channel, seq)
-      places.set(`${person} ${id}`, { channel, seq })
+      positions.set(`${person} ${id}`, { channel, seq })
     }
   }
-  return { batches, places }
+  return { batches, positions }
 }
 
 function* inOrder(written: readonly LogEntry[]): Generator<Batch> {
@@ -62,7 +62,7 @@ export function untrue(
   acknowledged: readonly { sent: SentMessage; seq: number }[],
 ): string | null {
   for (const { sent, seq } of acknowledged) {
-    const place = model.places.get(`${sent.person} ${sent.id}`)
+    const place = model.positions.get(`${sent.person} ${sent.id}`)
     if (place?.channel !== sent.channel || place.seq !== seq)
       return `${sent.id} of ${sent.person} was acknowledged as ${seq} of ${sent.channel} and is ${JSON.stringify(place)}`
   }

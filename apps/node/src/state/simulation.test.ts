@@ -12,7 +12,7 @@ const seeds = cases(200)
 const steps = 120
 
 /** Where every message stands, as `person id`. */
-const placesOf = (db: Database.Database) =>
+const positionsOf = (db: Database.Database) =>
   new Map(
     (db.prepare('SELECT sender, clientId, key FROM message').raw().all() as [number, string, number][]).map(
       ([person, id, key]) => [`${person} ${id}`, { channel: channelNoOf(key), seq: seqOf(key) }],
@@ -31,7 +31,7 @@ function beginning(image: Buffer) {
   return {
     index: machine.index,
     heads: new Map(heads),
-    places: placesOf(db),
+    places: positionsOf(db),
     mayPost: (channel: number, person: number) => allowed.has(`${channel} ${person}`),
   }
 }
@@ -60,7 +60,7 @@ test(
       // And it is what the log says, by a model that shares nothing with the state machine.
       const model = modelOf(simulation.written, begun)
       expect(first.machine.index - begun.index, where).toBe(model.batches)
-      expect(placesOf(first.db), where).toEqual(new Map([...begun.places, ...model.places]))
+      expect(positionsOf(first.db), where).toEqual(new Map([...begun.places, ...model.positions]))
       for (const node of simulation.nodes) {
         expect(untrue(model, node.acknowledged), where).toBeNull()
         seen.acknowledged += node.acknowledged.length

@@ -14,7 +14,7 @@ const longCharacters = 18
 export const commonForm = (password: string): string => password.normalize('NFKC').toLowerCase()
 
 /** The positions of a password's bits in a filter of size `bits`. */
-export function placesOf(password: string, bits: number): number[] {
+export function positionsOf(password: string, bits: number): number[] {
   const text = commonForm(password)
   const digest = createHash('sha256').update(text).digest()
   const [first, step] = [digest.readUInt32LE(0), digest.readUInt32LE(4)]
@@ -31,7 +31,7 @@ export function isCommonPassword(...texts: readonly string[]): boolean {
       readSync(filter, byte, 0, 1, place >> 3)
       return ((byte[0] ?? 0) & (1 << (place & 7))) !== 0
     }
-    return texts.some((text) => placesOf(text, bits).every(has))
+    return texts.some((text) => positionsOf(text, bits).every(has))
   } finally {
     closeSync(filter)
   }

@@ -102,10 +102,10 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosResult> {
     const record = await load.stop()
     if (logs) writeFileSync(join(logs, 'writers.log'), record.states.map((line) => `${line}\n`).join(''))
     await cluster.settled()
-    const places = cluster.nodes.map(({ host, dataDir }) => ({ name: host, dataDir }))
-    const running = await verify({ nodes: places, record, running: true })
+    const members = cluster.nodes.map(({ host, dataDir }) => ({ name: host, dataDir }))
+    const running = await verify({ nodes: members, record, running: true })
     await Promise.all(cluster.nodes.map((node) => node.stop()))
-    const stopped = await verify({ nodes: places, record, stoppedApart: true })
+    const stopped = await verify({ nodes: members, record, stoppedApart: true })
     return { outcomes, revocations, running, stopped, table: outcomeTable(outcomes, stopped) }
   } catch (error) {
     throw new Error(`seed ${seed}: ${(error as Error).message}\n${cluster.logs}`, { cause: error })

@@ -3,7 +3,7 @@ import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { openDatabase } from '@holdfast/db'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { RaftPlaces } from '../../src/cluster/raft-safety/raft-places.ts'
+import { RaftPositions } from '../../src/cluster/raft-safety/raft-positions.ts'
 import { systemClock } from '../../src/platform/clock.ts'
 import { startCluster, type TestNodes } from '../cluster-harness.ts'
 import { eventually, type TestNode } from '../harness.ts'
@@ -63,7 +63,7 @@ async function remembers(witness: TestNode, member: TestNode): Promise<void> {
   const index = members.find(({ self }) => self)?.index ?? 0
   await eventually('it is written down', async () => {
     const db = openDatabase(join(witness.dataDir, 'node.db'), { role: 'reader' })
-    const place = new RaftPlaces(db, systemClock).of(nodeId)
+    const place = new RaftPositions(db, systemClock).of(nodeId)
     db.close()
     return place !== null && place.entry >= index
   })

@@ -129,10 +129,10 @@ test('the bind password is never returned, logged, audited, stored in clear text
   const encodings = (['utf8', 'base64url', 'hex'] as const).map((as) =>
     Buffer.from(bindPassword).toString(as),
   )
-  const places = { answers: JSON.stringify(answers), audit, site, logs: node.log + edge.node.log }
+  const locations = { answers: JSON.stringify(answers), audit, site, logs: node.log + edge.node.log }
   const holding = (texts: Record<string, string>, secrets: string[]) =>
     Object.keys(texts).filter((place) => secrets.some((secret) => texts[place]?.includes(secret)))
-  expect(holding({ ...places, core }, [...encodings, kari.password])).toEqual([])
-  expect(holding(places, sealed)).toEqual([])
+  expect(holding({ ...locations, core }, [...encodings, kari.password])).toEqual([])
+  expect(holding(locations, sealed)).toEqual([])
   expect((await node.api(node.owner.token).ldap.test.mutate({})).problem).toBeNull()
 })

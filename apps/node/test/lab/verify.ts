@@ -136,16 +136,16 @@ interface Promised {
 /** What was acknowledged, by sender and id; two messages with one place, or one with two, are found here. */
 function promises(record: LoadRecord, findings: Findings): Map<string, Promised> {
   const promised = new Map<string, Promised>()
-  const places = new Map<string, string>()
+  const positions = new Map<string, string>()
   for (const [writer, no, channelNumber, seq, phase] of record.acknowledged) {
     const sender = record.writers[writer] ?? ''
     const id = messageIdOf(record.tag, writer, no)
     const channel = record.channels[channelNumber] ?? ''
     const place = `${channel} ${seq}`
-    const other = places.get(place) ?? (promised.has(`${sender} ${id}`) ? id : undefined)
+    const other = positions.get(place) ?? (promised.has(`${sender} ${id}`) ? id : undefined)
     if (other !== undefined)
       findings.add('doubled', `entry ${seq} of ${channel} was acknowledged to ${other} and ${id}`, phase)
-    places.set(place, id)
+    positions.set(place, id)
     promised.set(`${sender} ${id}`, { id, channel, seq, phase })
   }
   return promised

@@ -5,7 +5,7 @@ import type { ClientOptions } from './client-options.ts'
 import type { ReadyFrame } from './connection.ts'
 import { EntryFeed, type Gap } from './entry-feed.ts'
 import type { Outbox } from './outbox.ts'
-import { type BranchOf, Places } from './places.ts'
+import { type BranchOf, Positions } from './positions.ts'
 import type { Receipts } from './receipts.ts'
 import type { Requests } from './requests.ts'
 import { syncFrames } from './sync-frames.ts'
@@ -24,7 +24,7 @@ export class Inbox {
   readonly #options: ClientOptions
   readonly #parts: Parts
   readonly #channels = new ChannelTable()
-  readonly #places: Places
+  readonly #positions: Positions
   readonly #feed: EntryFeed
   readonly channels: Pick<ChannelTable, 'byId' | 'isBehind'> = this.#channels
   readonly feed: Pick<EntryFeed, 'pump' | 'page' | 'refused' | 'stop'>
@@ -36,7 +36,7 @@ export class Inbox {
     const { events, requests, write } = parts
     this.#options = options
     this.#parts = parts
-    this.#places = new Places(options)
+    this.#positions = new Positions(options)
     this.#feed = new EntryFeed({
       nextRequestId: () => requests.nextId(),
       request: write,
@@ -49,7 +49,7 @@ export class Inbox {
   }
 
   get branch(): string | null {
-    return this.#places.branch
+    return this.#positions.branch
   }
 
   /** Whether a request awaits the node's answer. */
@@ -58,14 +58,14 @@ export class Inbox {
   }
 
   positions(): Record<string, number> {
-    return { ...this.#places.unused, ...this.#feed.positions() }
+    return { ...this.#positions.unused, ...this.#feed.positions() }
   }
 
   ready(frame: ReadyFrame): void {
     this.goTo(frame)
     const missing = this.#channels.reset(frame.channels)
     for (const channel of frame.channels) this.#follow(channel)
-    this.#places.begun()
+    this.#positions.begun()
     for (const id of missing) {
       this.#feed.unfollow(id, { resume: true })
       this.#parts.events.publish('channel', { t: 'channel', change: 'removed', channel: { id } })
@@ -104,7 +104,7 @@ export class Inbox {
 
   /** On another branch all positions return to the last entry that both branches share. */
   goTo(frame: BranchOf): void {
-    const change = this.#places.take(frame)
+    const change = this.#positions.take(frame)
     if (!change) return
     const { shared, undone, whole, ...names } = change
     if (whole) {
@@ -129,15 +129,15 @@ export class Inbox {
 
   #follow(channel: ChannelState): void {
     if (this.#options.follow?.(channel) === false) return
-    this.#feed.follow(channel, this.#places.start(channel))
+    this.#feed.follow(channel, this.#positions.start(channel))
   }
 
   #deliver(entry: Entry): Promise<void> | undefined {
     const pending = this.#parts.events.emit('entry', entry, this.#parts.events.failed)
     if (this.#options.markDelivered === false) return pending
-    const { past } = this.#places
+    const { past } = this.#positions
     const mark = (): undefined => {
-      if (past === this.#places.past) this.#parts.receipts.note(entry.channel, { delivered: entry.seq })
+      if (past === this.#positions.past) this.#parts.receipts.note(entry.channel, { delivered: entry.seq })
     }
     return pending ? pending.then(mark) : mark()
   }

@@ -134,7 +134,7 @@ export interface Passage {
 }
 
 /** Nodes and networks in the drawing: as many as a facility can have. */
-export const maxPlaces = 600
+export const maxPositions = 600
 /** Characters in the name of a network. */
 export const networkNameLength = 60
 /** The picture behind the drawing goes through the log, to every node. */
@@ -148,11 +148,13 @@ export const drawingSchema = z.object({
   /** Middles of nodes, by their ids, as shares of the drawing's width and height; the others are placed by themselves. */
   places: z
     .record(z.string().max(64), z.tuple([share, share]))
-    .refine((places) => Object.keys(places).length <= maxPlaces, { error: 'has too many positions' }),
+    .refine((positions) => Object.keys(positions).length <= maxPositions, {
+      error: 'has too many positions',
+    }),
   /** What people call the networks: `10.2.0.0/24` → `Pier, VLAN 20`. */
   networks: z
     .record(z.string().max(64), lineSchema(networkNameLength).min(1))
-    .refine((names) => Object.keys(names).length <= maxPlaces, { error: 'has too many networks' }),
+    .refine((names) => Object.keys(names).length <= maxPositions, { error: 'has too many networks' }),
 })
 export type Drawing = z.output<typeof drawingSchema>
 

@@ -478,10 +478,10 @@ class ProgramClient implements Holdfast {
   #progress(): Progress | null {
     const { branch, person } = this.#client
     if (person === null) return null
-    const places = this.#client.positions()
+    const channelPositions = this.#client.positions()
     const { channel, seq } = this.#handled ?? { channel: '', seq: 0 }
-    if (channel in places) places[channel] = Math.max(seq, places[channel] ?? 0)
-    return { branch, places, outbox: this.#client.unacknowledged() }
+    if (channel in channelPositions) channelPositions[channel] = Math.max(seq, channelPositions[channel] ?? 0)
+    return { branch, places: channelPositions, outbox: this.#client.unacknowledged() }
   }
 
   #save(): void {

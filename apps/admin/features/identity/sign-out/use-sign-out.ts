@@ -15,8 +15,12 @@ import { confirmSignOut } from './sign-out-question.tsx'
 
 /** Includes the stored drafts of other tabs. A draft counts only in a conversation that the user can still open. */
 async function hasDrafts({ unsent, uploads, state }: Messaging, person: string): Promise<boolean> {
-  const places = [...unsent.draftKeys, ...uploads.places, ...draftKeysOf(await readOutbox(person))]
-  return places.some((place) => state.channels.has(place.split(' ')[0] ?? ''))
+  const destinations = [
+    ...unsent.draftKeys,
+    ...uploads.destinations,
+    ...draftKeysOf(await readOutbox(person)),
+  ]
+  return destinations.some((place) => state.channels.has(place.split(' ')[0] ?? ''))
 }
 
 /** Signs out, after a confirmation if the user is on duty, or if that discards input, drafts or unsent messages of any tab. */

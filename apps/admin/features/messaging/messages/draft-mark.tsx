@@ -14,7 +14,7 @@ export function useHasDraft(place: string): boolean {
   const { unsent, uploads } = useMessaging()
   const isHere = (key: string) => `${key} `.startsWith(`${place} `)
   const hasText = useSyncExternalStore(unsent.subscribe, () => unsent.draftKeys.some(isHere))
-  const hasFiles = useSyncExternalStore(uploads.subscribe, () => uploads.places.some(isHere))
+  const hasFiles = useSyncExternalStore(uploads.subscribe, () => uploads.destinations.some(isHere))
   return hasText || hasFiles
 }
 

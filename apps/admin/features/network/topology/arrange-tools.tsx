@@ -48,8 +48,8 @@ export function ArrangeTools({ view, draft, onChange, onEnd }: ArrangeToolsProps
     input.onChange(networks)
     onChange({ ...draft, networks })
   }
-  const save = (event: FormEvent, places: DrawingView['places']) => {
-    form.setValue('places', places)
+  const save = (event: FormEvent, positions: DrawingView['places']) => {
+    form.setValue('places', positions)
     form.submit(event)
   }
   const paint = useMutation({

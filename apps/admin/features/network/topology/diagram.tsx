@@ -7,7 +7,7 @@ import { useState } from 'react'
 import { useAllowed } from '../../../session/use-session.ts'
 import { ArrangeTools } from './arrange-tools.tsx'
 import { type Caption, Drawing } from './drawing.tsx'
-import { startPlaces } from './layout.ts'
+import { initialPositions } from './layout.ts'
 import css from './topology.module.css'
 
 const legend = { open: t`Connected`, closed: t`Link down` }
@@ -59,7 +59,7 @@ export function Diagram({ view, picture, captions, isStale, isWritable }: Diagra
           <Button
             variant="link"
             size="sm"
-            onClick={() => setDraft(isArranged ? drawing : { ...drawing, places: startPlaces(nodes) })}
+            onClick={() => setDraft(isArranged ? drawing : { ...drawing, places: initialPositions(nodes) })}
           >
             {t`Arrange`}
           </Button>

@@ -163,8 +163,8 @@ function Card({ node, caption, scene, onSelect, onMove }: CardProps) {
   const grip = useRef<Point | null>(null)
   if (caption === undefined) return null
   const { role, text, look, isLeader } = caption
-  const { width, sheetHeight, card, places } = scene
-  const { x, y } = places.get(node.id) ?? { x: 0, y: 0 }
+  const { width, sheetHeight, card, positions } = scene
+  const { x, y } = positions.get(node.id) ?? { x: 0, y: 0 }
   const Icon = isLeader ? StarIcon : icons[node.kind]
   const moveTo = (to: Point) => {
     const share = (value: number, size: number) =>

@@ -14,13 +14,13 @@ import {
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import css from './topology.module.css'
 
-const places = (all: Passage['to']) => all.map(({ name, address }) => `${name} (${address})`).join(', ')
+const destinations = (all: Passage['to']) => all.map(({ name, address }) => `${name} (${address})`).join(', ')
 
 const purposes: Record<PortName, string> = { https: 'HTTPS', peer: t`Peer link`, raft: t`Raft replication` }
 
 const columns: Column<Passage>[] = [
-  { key: 'from', title: t`Source`, cell: ({ from }) => places(from), modifier: 'breakWord' },
-  { key: 'to', title: t`Destination`, cell: ({ to }) => places(to), modifier: 'breakWord' },
+  { key: 'from', title: t`Source`, cell: ({ from }) => destinations(from), modifier: 'breakWord' },
+  { key: 'to', title: t`Destination`, cell: ({ to }) => destinations(to), modifier: 'breakWord' },
   { key: 'ports', title: t`TCP ports`, cell: ({ ports }) => ports.join(', ') },
 ]
 
@@ -44,7 +44,7 @@ export function FirewallCard({ view: { passages, nftables, paths } }: { view: To
           label={t`Required firewall rules`}
           columns={[...columns, purpose]}
           rows={passages}
-          rowKey={({ from, to, ports }) => [places(from), places(to), ports].join()}
+          rowKey={({ from, to, ports }) => [destinations(from), destinations(to), ports].join()}
           empty={{ title: t`No rules needed`, body: t`The facility has only one node.` }}
         />
         {nftables.length > 0 && (

@@ -1,6 +1,6 @@
 import type { DrawingView, TopologyNode } from '@holdfast/api/contract/topology'
 import { describe, expect, test } from 'vitest'
-import { layOut, nameMargin, type Scene, startPlaces } from './layout.ts'
+import { initialPositions, layOut, nameMargin, type Scene } from './layout.ts'
 import { linksOf } from './links.ts'
 
 const node = (kind: TopologyNode['kind'], i: number, network = `10.${i}.0.0/24`): TopologyNode => ({
@@ -23,8 +23,8 @@ const facility = (members: number, edges: number): TopologyNode[] => [
 ]
 const empty: DrawingView = { version: 0, places: {}, networks: {}, picture: null }
 
-function faults({ width, height, card, places }: Scene): string[] {
-  const all = [...places]
+function faults({ width, height, card, positions }: Scene): string[] {
+  const all = [...positions]
   return all.flatMap(([id, { x, y }], i) => {
     const isInside =
       x >= card.width / 2 &&
@@ -48,13 +48,13 @@ describe.each([
   const nodes = facility(members, edges)
   test.each([320, 620, 900, 1400])('each has its place in %i px', (width) => {
     const scene = layOut(nodes, empty, width)
-    expect(scene.places.size).toBe(nodes.length)
+    expect(scene.positions.size).toBe(nodes.length)
     expect(faults(scene)).toEqual([])
   })
   test('those without a place stand below the picture', () => {
     const picture = { version: 1, width: 400, height: 300 }
-    const places = { member1: [1, 0] as [number, number] }
-    expect(faults(layOut(nodes, { ...empty, places, picture }, 900))).toEqual([])
+    const positions = { member1: [1, 0] as [number, number] }
+    expect(faults(layOut(nodes, { ...empty, places: positions, picture }, 900))).toEqual([])
   })
 })
 
@@ -100,5 +100,5 @@ test.each([
 test('who begins to arrange finds the nodes where they were', () => {
   const nodes = facility(5, 12)
   for (const room of [320, 860, 1400])
-    expect(faults(layOut(nodes, { ...empty, places: startPlaces(nodes) }, room, true))).toEqual([])
+    expect(faults(layOut(nodes, { ...empty, places: initialPositions(nodes) }, room, true))).toEqual([])
 })

@@ -23,7 +23,7 @@ export interface Scene {
   sheetHeight: number
   card: { width: number; height: number }
   /** Middles of the nodes, by id. */
-  places: Map<string, Point>
+  positions: Map<string, Point>
   /** Networks, where the drawing arranges itself. */
   boxes: Box[]
   /** One below the other, with the lines beside them. */
@@ -84,7 +84,7 @@ export function layOut(
 
 /** The members in the middle, the others above and below: no line passes another node as long as two rows are enough. */
 function inRows(nodes: readonly TopologyNode[], width: number): Scene {
-  const places = new Map<string, Point>()
+  const positions = new Map<string, Point>()
   const boxes: Box[] = []
   const inner = width - 2 * padding + gap
   const wanted = Math.floor(inner / Math.max(1, ofKind(nodes, true).length)) - gap
@@ -129,7 +129,7 @@ function inRows(nodes: readonly TopologyNode[], width: number): Scene {
         nameWidth,
       })
       for (const [n, { id }] of inside.entries())
-        places.set(id, {
+        positions.set(id, {
           x: left + padding + (n % size.columns) * (card.width + gap) + card.width / 2,
           y: top + titleHeight + Math.floor(n / size.columns) * (card.height + gap) + card.height / 2,
         })
@@ -146,12 +146,12 @@ function inRows(nodes: readonly TopologyNode[], width: number): Scene {
     const isBesideMembers = i === above.length || i === above.length + members.length
     y = put(shelf, isFirst ? 0 : y + (isBesideMembers ? lineRoom : gap))
   }
-  return { width, height: y, sheetHeight: y, card, places, boxes, isColumn: false }
+  return { width, height: y, sheetHeight: y, card, positions, boxes, isColumn: false }
 }
 
 /** On a phone: each network over the whole width, the members first. */
 function inColumn(nodes: readonly TopologyNode[], width: number): Scene {
-  const places = new Map<string, Point>()
+  const positions = new Map<string, Point>()
   const boxes: Box[] = []
   const wide = { width: width - lanes - 2 * padding, height }
   let y = 0
@@ -171,27 +171,31 @@ function inColumn(nodes: readonly TopologyNode[], width: number): Scene {
       nameWidth,
     })
     for (const [n, { id }] of inside.entries())
-      places.set(id, {
+      positions.set(id, {
         x: lanes + padding + wide.width / 2,
         y: y + titleHeight + n * (height + padding) + height / 2,
       })
     y += boxHeight + gap
   }
-  return { width, height: y - gap, sheetHeight: y - gap, card: wide, places, boxes, isColumn: true }
+  return { width, height: y - gap, sheetHeight: y - gap, card: wide, positions, boxes, isColumn: true }
 }
 
 const ofKind = (nodes: readonly TopologyNode[], isMember: boolean) =>
   nodes.filter(({ kind }) => (kind === 'member') === isMember)
 
 /** On the picture or an empty sheet; who has no place stands below it. */
-function onSheet(nodes: readonly TopologyNode[], { places, picture }: DrawingView, room: number): Scene {
+function onSheet(
+  nodes: readonly TopologyNode[],
+  { places: positions, picture }: DrawingView,
+  room: number,
+): Scene {
   const width = Math.max(room, sheetWidth)
   const sheetHeight = Math.round(width * (picture === null ? sheetRatio : picture.height / picture.width))
   const all = new Map<string, Point>()
   const perRow = Math.floor((width + gap) / (small.width + gap))
   let waiting = 0
   for (const { id } of nodes) {
-    const place = places[id]
+    const place = positions[id]
     if (place === undefined) {
       all.set(id, {
         x: (waiting % perRow) * (small.width + gap) + small.width / 2,
@@ -207,7 +211,7 @@ function onSheet(nodes: readonly TopologyNode[], { places, picture }: DrawingVie
     height: sheetHeight + below,
     sheetHeight,
     card: small,
-    places: all,
+    positions: all,
     boxes: [],
     isColumn: false,
   }
@@ -221,15 +225,15 @@ function inside({ x, y }: Point, sheet: { width: number; height: number }): Poin
 }
 
 /** The drawing as it arranges itself, spread over the sheet, as places to begin with. */
-export function startPlaces(nodes: readonly TopologyNode[]): DrawingView['places'] {
-  const { places } = inRows(nodes, sheetWidth)
-  const all = [...places.values()]
+export function initialPositions(nodes: readonly TopologyNode[]): DrawingView['places'] {
+  const { positions } = inRows(nodes, sheetWidth)
+  const all = [...positions.values()]
   const rows = [...new Set(all.map(({ y }) => y))].toSorted((a, b) => a - b)
   const left = Math.min(...all.map(({ x }) => x))
   const span = Math.max(...all.map(({ x }) => x)) - left
   const edge = small.width / 2 / sheetWidth
   return Object.fromEntries(
-    [...places].map(([id, { x, y }]) => [
+    [...positions].map(([id, { x, y }]) => [
       id,
       [span === 0 ? 0.5 : edge + ((x - left) / span) * (1 - 2 * edge), (rows.indexOf(y) + 0.5) / rows.length],
     ]),

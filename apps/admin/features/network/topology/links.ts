@@ -43,9 +43,9 @@ export function linksOf(view: Pick<TopologyView, 'nodes' | 'paths'>, scene: Scen
  * have one of their own.
  */
 function betweenMembers(members: readonly TopologyNode[], paths: readonly PathView[], scene: Scene): Link[] {
-  const { places, boxes, card, isColumn } = scene
+  const { positions, boxes, card, isColumn } = scene
   if (members.length < 2) return []
-  const at = (id: string) => places.get(id) ?? { x: 0, y: 0 }
+  const at = (id: string) => positions.get(id) ?? { x: 0, y: 0 }
   const pairs = members.flatMap((a, i) =>
     members.slice(i + 1).map((b) => ({ a, b, state: worst(paths, a.id, b.id) })),
   )
@@ -116,14 +116,14 @@ function bus(points: readonly Point[], { card, isColumn }: Scene): string {
 function toMembers(
   { nodes }: Pick<TopologyView, 'nodes'>,
   members: readonly TopologyNode[],
-  { places, boxes, card, isColumn }: Scene,
+  { positions, boxes, card, isColumn }: Scene,
 ): Link[] {
   return nodes
     .filter(({ kind }) => kind !== 'member')
     .flatMap((node) => {
       // One that is cut off follows nobody: its line ends at the first that it could follow.
       const target = members.find(({ id }) => id === node.follows) ?? members[0]
-      const [from, to] = [places.get(node.id), places.get(target?.id ?? '')]
+      const [from, to] = [positions.get(node.id), positions.get(target?.id ?? '')]
       if (target === undefined || from === undefined || to === undefined) return []
       const state = node.state === 'online' ? 'open' : 'closed'
       let d = `M${from.x} ${from.y}L${to.x} ${to.y}`

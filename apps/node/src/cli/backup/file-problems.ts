@@ -32,12 +32,12 @@ export function fileProblems(
 export async function outerFileProblems(path: string, head: BackupHead): Promise<string[]> {
   const { about } = head
   const problems = whyMissing(path, head, about)
-  const places = about.files == null ? null : await filesOf(path, head)
-  if (about.files == null || places === null) return problems
-  const bytes = [...places.values()].reduce((sum, place) => sum + contentSize(place.bytes), 0)
-  if (places.size < about.files.count)
-    problems.push(`${about.files.count - places.size} of ${count(about.files.count, 'file')} missing.`)
-  else if (places.size === about.files.count && bytes !== about.files.bytes)
+  const locations = about.files == null ? null : await filesOf(path, head)
+  if (about.files == null || locations === null) return problems
+  const bytes = [...locations.values()].reduce((sum, place) => sum + contentSize(place.bytes), 0)
+  if (locations.size < about.files.count)
+    problems.push(`${about.files.count - locations.size} of ${count(about.files.count, 'file')} missing.`)
+  else if (locations.size === about.files.count && bytes !== about.files.bytes)
     problems.push('At least 1 file is damaged: the total size differs from the header.')
   return problems
 }

@@ -41,8 +41,8 @@ async function paths(flags: RemoteFlags): Promise<void> {
     )
   print('\nRequired firewall rules (TCP):\n')
   for (const line of table(view.passages, [
-    { title: 'from', value: ({ from }) => placesText(from) },
-    { title: 'to', value: ({ to }) => placesText(to) },
+    { title: 'from', value: ({ from }) => destinationsText(from) },
+    { title: 'to', value: ({ to }) => destinationsText(to) },
     { title: 'ports', value: (row) => row.ports.join(', ') },
   ]))
     print(line)
@@ -51,8 +51,8 @@ async function paths(flags: RemoteFlags): Promise<void> {
   for (const rule of view.nftables) print(rule)
 }
 
-const placesText = (places: TopologyView['passages'][number]['to']): string =>
-  places.map(({ name, address }) => `${name} (${address})`).join(', ')
+const destinationsText = (destinations: TopologyView['passages'][number]['to']): string =>
+  destinations.map(({ name, address }) => `${name} (${address})`).join(', ')
 
 /** From whom in lines, to whom in columns. */
 function matrix({ nodes, paths: all }: TopologyView): string[] {

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path'
 import { inEnglish } from '@holdfast/api/contract/node-text'
 import type Database from 'better-sqlite3'
 import { OwnAddress } from '../../cluster/membership/own-address.ts'
-import { RaftPlaces } from '../../cluster/raft-safety/raft-places.ts'
+import { RaftPositions } from '../../cluster/raft-safety/raft-positions.ts'
 import { copyHold, keptHolds } from '../../data/holds.ts'
 import { MembershipFile } from '../../data/membership.ts'
 import { NodeValues } from '../../data/node-values.ts'
@@ -31,7 +31,7 @@ function* findings(folder: string, db: Database.Database): Generator<Finding> {
     )
   const nodeId = db.prepare('SELECT nodeId FROM identity').pluck().get() as string
   const log = walFolder(join(folder, 'etcd'))
-  if (new RaftPlaces(db, systemClock).of(nodeId) !== null && !existsSync(log))
+  if (new RaftPositions(db, systemClock).of(nodeId) !== null && !existsSync(log))
     yield warning(
       'cluster',
       `The Raft log, ${log}, is missing.`,

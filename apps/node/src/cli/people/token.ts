@@ -153,10 +153,10 @@ function show(
   const { name, can, channels, tokens } = made.program
   const until = tokens[0]?.expiresAt ?? null
   const what = can.map((ability) => (ability === 'device' ? 'send as a device' : ability))
-  const places = channels.map(channelText).join(', ')
+  const channelNames = channels.map(channelText).join(', ')
   const end = until === null ? 'until the token is revoked' : `until ${dateTime(until)}`
   printSecret(made.token, {
-    before: `${name} may ${what.join(' and ')} in ${places}\n${end}. The token is shown only once:`,
+    before: `${name} may ${what.join(' and ')} in ${channelNames}\n${end}. The token is shown only once:`,
     after: ['Store it in a file that only the program can read.', ...notes],
   })
 }

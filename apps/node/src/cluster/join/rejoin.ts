@@ -4,24 +4,28 @@ import * as z from 'zod'
 import type { DataFolder } from '../../data/data-folder.ts'
 import { peerSchema } from '../../data/membership.ts'
 import { raftUrl } from '../../platform/addresses.ts'
-import type { RaftPlaces } from '../raft-safety/raft-places.ts'
+import type { RaftPositions } from '../raft-safety/raft-positions.ts'
 
 /** The leader's response to a rejoin request. */
-export const newPlaceSchema = z.object({
+export const newMembershipSchema = z.object({
   /** The new member id in etcd. */
   memberId: z.string().min(1).max(40),
   /** NAME=URL,NAME=URL. */
   initialCluster: z.string().max(4000),
   peers: z.array(peerSchema).max(16),
 })
-export type NewPlace = z.output<typeof newPlaceSchema>
+export type NewMembership = z.output<typeof newMembershipSchema>
 
 /** Takes effect at the next start. After a crash partway through, the node asks again and receives the same id. */
-export function takeNewPlace(folder: DataFolder, places: RaftPlaces, place: NewPlace): void {
-  const { memberId, initialCluster, peers } = place
+export function adoptMembership(
+  folder: DataFolder,
+  positions: RaftPositions,
+  newMembership: NewMembership,
+): void {
+  const { memberId, initialCluster, peers } = newMembership
   rmSync(folder.etcdFolder, { recursive: true, force: true })
   folder.nodeDb.transaction(() => {
-    places.begin(folder.identity.nodeId, memberId)
+    positions.begin(folder.identity.nodeId, memberId)
     folder.membership.update({ initialCluster, initialState: 'existing', forceNew: false, peers })
   })()
 }
@@ -29,14 +33,14 @@ export function takeNewPlace(folder: DataFolder, places: RaftPlaces, place: NewP
 /** A survivor that is a learner, or whose Raft log is incomplete, continues alone in a new log, with the state that it has. */
 export function beginAgain(
   folder: DataFolder,
-  places: RaftPlaces,
+  positions: RaftPositions,
   { generation, raftPort }: { generation: string; raftPort: number },
 ): void {
   const address = folder.membership.read()?.address ?? ''
   const initialCluster = `${folder.identity.nodeId}=${raftUrl(address, raftPort)}`
   rmSync(folder.etcdFolder, { recursive: true, force: true })
   folder.nodeDb.transaction(() => {
-    places.forget()
+    positions.forget()
     folder.membership.update({ generation, initialCluster, initialState: 'new', forceNew: false, peers: [] })
   })()
 }

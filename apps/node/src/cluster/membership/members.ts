@@ -18,7 +18,7 @@ import type { NodeRecord } from '../../state/directory.ts'
 import { publicKeyHash, readPublicKey } from '../../trust/certificates.ts'
 import type { ClusterNode } from '../cluster-node.ts'
 import { newSecret, secretHash } from '../join/join-code.ts'
-import type { NewPlace } from '../join/rejoin.ts'
+import type { NewMembership } from '../join/rejoin.ts'
 import { facilityGrantTo, grantTo } from '../key-rotation/interconnect-grant.ts'
 import { MemberKeys } from '../key-rotation/member-keys.ts'
 
@@ -143,7 +143,7 @@ export class Members {
   }
 
   /** Gives a member that lost its Raft log another id in etcd; it votes again when it has caught up. */
-  async rejoin(nodeId: string): Promise<NewPlace> {
+  async rejoin(nodeId: string): Promise<NewMembership> {
     const { cluster } = this
     const { client, reports, chains } = cluster.log
     const node = this.nodeOf(nodeId)
@@ -171,7 +171,7 @@ export class Members {
       await reports.remove(nodeId)
       chains.forget(nodeId)
       const { memberId, members } = await this.addLearner(nodeId, url)
-      return { memberId, ...this.places(members) }
+      return { memberId, ...this.addressesOf(members) }
     } finally {
       this.admitting = false
     }
@@ -327,7 +327,7 @@ export class Members {
     if (interconnect === null) throw new HoldfastError('internal', 'This node is not a member of a cluster.')
     const now = core.clock.now()
     return {
-      ...this.places(members),
+      ...this.addressesOf(members),
       facility: directory.settings.get('facility'),
       generation: cluster.generation,
       authority: await facilityGrantTo(trust.authority, { nodeName, address, publicKey: webKey }, now),
@@ -339,7 +339,7 @@ export class Members {
    * The member list for a new node. Its etcd starts only if the list matches the cluster's exactly, so the list comes from etcd and
    * not from the replicated state. They can differ: a rejoining node is briefly in etcd under neither its old nor its new id.
    */
-  private places(members: readonly EtcdMember[]): Pick<Admission, 'initialCluster' | 'peers'> {
+  private addressesOf(members: readonly EtcdMember[]): Pick<Admission, 'initialCluster' | 'peers'> {
     const nodes = [...this.core.directory.nodes.values()].flatMap((node) =>
       node.address !== null && node.raftPort !== null && node.peerPort !== null
         ? [{ ...node, address: node.address, raftPort: node.raftPort, peerPort: node.peerPort }]

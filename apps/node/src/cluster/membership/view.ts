@@ -134,7 +134,7 @@ function memberView(
   const contact = cluster.attendance.contact(node.id)
   const member = knownMembers(cluster).find(({ id }) => id === node.memberId)
   // The stored position covers what the member reported before this node started.
-  const place = cluster.places.of(node.id)
+  const place = cluster.positions.of(node.id)
   const heardAt = Math.max(report?.heardAt ?? 0, link?.lastSeenAt ?? 0, place?.at ?? 0) || null
   return {
     nodeId: node.id,

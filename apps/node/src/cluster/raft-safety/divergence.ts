@@ -24,9 +24,9 @@ export function stances(
   others: readonly { nodeId: string; alive: boolean }[],
 ): { alike: number; open: number } {
   const differs = chains.disagreements()
-  const place = Math.min(...[...differs.values()].flatMap((samples) => samples.map(([index]) => index)))
+  const position = Math.min(...[...differs.values()].flatMap((samples) => samples.map(([index]) => index)))
   const rest = others.filter(({ nodeId }) => !differs.has(nodeId))
-  const alike = rest.filter(({ nodeId }) => chains.agreedAt(nodeId) >= place)
+  const alike = rest.filter(({ nodeId }) => chains.agreedAt(nodeId) >= position)
   return { alike: alike.length + 1, open: rest.filter((node) => node.alive && !alike.includes(node)).length }
 }
 

@@ -4,7 +4,7 @@ import Database from 'better-sqlite3'
 import { afterEach, expect, test, vi } from 'vitest'
 import { copyHold } from '../../data/holds.ts'
 import { RaftCheck, type RaftCheckOptions } from './raft-check.ts'
-import { RaftPlaces } from './raft-places.ts'
+import { RaftPositions } from './raft-positions.ts'
 
 afterEach(() => vi.useRealTimers())
 
@@ -13,7 +13,7 @@ test('regression: what another member proved still counts when it does not answe
   const db = new Database(':memory:')
   migrate(db, nodeMigrations)
   const clock = { now: () => 5, monotonic: () => asked * 60_000 }
-  const places = new RaftPlaces(db, clock)
+  const positions = new RaftPositions(db, clock)
   const takePart = vi.fn()
   const witness = { nodeId: 'n_2', name: 'b', address: 'b', peerPort: 1, peerKey: null }
   let asked = 0
@@ -26,7 +26,7 @@ test('regression: what another member proved still counts when it does not answe
     nodeId: 'n_1',
     etcdFolder: '/nowhere',
     log: { takePart, wait: () => {}, raftIndex: 0 },
-    places,
+    positions,
     peers: () => [witness],
     call,
     decided: false,
@@ -44,22 +44,22 @@ test('regression: what another member proved still counts when it does not answe
   check.stop()
   expect(takePart).not.toHaveBeenCalled()
   expect(check.loss).toBe('its Raft log is gone, but b saw that it had one')
-  expect(inEnglish(new RaftPlaces(db, clock).loss ?? '')).toBe(check.loss)
+  expect(inEnglish(new RaftPositions(db, clock).loss ?? '')).toBe(check.loss)
 })
 
 test('regression: a new member whose list of members is out of date asks for its place again', async () => {
   const db = new Database(':memory:')
   migrate(db, nodeMigrations)
   const clock = { now: () => 5, monotonic: () => 0 }
-  const places = new RaftPlaces(db, clock)
-  places.begin('n_1', '8')
+  const positions = new RaftPositions(db, clock)
+  positions.begin('n_1', '8')
   const { promise: started, resolve: takePart } = Promise.withResolvers<void>()
   const restart = vi.fn()
   const neighbours = {
     nodeId: 'n_1',
     etcdFolder: '/nowhere',
     log: { takePart },
-    places,
+    positions,
     peers: () => [],
     decided: false,
     tookPart: () => false,
@@ -74,5 +74,5 @@ test('regression: a new member whose list of members is out of date asks for its
     'etcd exited (code 1): discovery failed: error validating peerURLs {…}: member count is unequal',
   )
   expect(restart).toHaveBeenCalledOnce()
-  expect(inEnglish(places.loss ?? '')).toBe('the cluster membership has changed since it was added')
+  expect(inEnglish(positions.loss ?? '')).toBe('the cluster membership has changed since it was added')
 })

@@ -20,8 +20,8 @@ import { peerBounds } from '../../peer/bounds.ts'
 import type { PeerCaller } from '../../peer/peer-server.ts'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
-import { type NewPlace, newPlaceSchema } from '../join/rejoin.ts'
-import { placeSchema, type RaftPlaces } from './raft-places.ts'
+import { type NewMembership, newMembershipSchema } from '../join/rejoin.ts'
+import { positionSchema, type RaftPositions } from './raft-positions.ts'
 import {
   comparable,
   decideStart,
@@ -29,7 +29,7 @@ import {
   type LogFacts,
   lastOfTerms,
   type OwnLog,
-  type RaftPlace,
+  type RaftPosition,
   type StartFacts,
   type Witness,
 } from './raft-start.ts'
@@ -48,7 +48,7 @@ const toldTerms = 64
 const freshMs = 5000
 
 const questionSchema = z.object({
-  heard: placeSchema.nullable(),
+  heard: positionSchema.nullable(),
   /** The last entry of each term in the caller's log. */
   ends: z.array(z.tuple([z.int(), z.int()])).max(toldTerms),
 })
@@ -62,10 +62,10 @@ const answerSchema = z.object({
       peerKey: z.string().max(100).nullable(),
     })
     .nullable(),
-  heard: placeSchema.nullable(),
+  heard: positionSchema.nullable(),
   runs: z.boolean(),
   entries: z.array(z.tuple([z.int(), z.int(), z.int()])).max(toldTerms),
-  log: placeSchema
+  log: positionSchema
     .extend({ commit: z.int().min(0), terms: z.array(z.tuple([z.int(), z.int()])).max(toldTerms) })
     .nullable(),
 })
@@ -75,7 +75,7 @@ type Awake = Witness & Pick<Answer, 'leader'>
 
 /** It has no version gate, because the caller's state may be out of date. */
 export const compareCall = memberCall('raft.compare', questionSchema, answerSchema, { timeoutMs: askMs })
-export const rejoinCall = leaderCall('raft.rejoin', z.null(), newPlaceSchema, {
+export const rejoinCall = leaderCall('raft.rejoin', z.null(), newMembershipSchema, {
   timeoutMs: peerBounds.operationMs,
 })
 
@@ -83,7 +83,7 @@ export interface RaftCheckOptions {
   nodeId: string
   etcdFolder: string
   log: EtcdLog
-  places: RaftPlaces
+  positions: RaftPositions
   peers: () => readonly KnownPeer[]
   leader: () => PeerAddress | null
   call: NodeCalls['call']
@@ -97,7 +97,7 @@ export interface RaftCheckOptions {
   logger: Logger
   holds: Holds
   /** The leader gave this node a new id. */
-  onRejoined: (place: NewPlace) => void
+  onRejoined: (position: NewMembership) => void
   onLeftOut: () => void
   restart: (reason: string) => void
 }
@@ -143,12 +143,12 @@ export class RaftCheck {
     { heard, ends }: z.output<typeof questionSchema>,
     from: PeerCaller,
   ): Promise<Answer> => {
-    const { places, leader } = this.#o
+    const { positions, leader } = this.#o
     if (this.#runs && heard !== null && heard.index > this.#furthest) await this.#examine(heard, from.name)
     const log = await this.#readLog(freshMs)
     return {
       leader: leader(),
-      heard: places.of(from.nodeId),
+      heard: positions.of(from.nodeId),
       runs: this.#runs,
       entries: log === null ? [] : comparable(ownOf(log), ends),
       log: log === null ? null : { ...factsOf(log), index: Math.max(log.index, this.#furthest) },
@@ -156,7 +156,7 @@ export class RaftCheck {
   }
 
   /** Reads the log again to see whether it is shorter than a peer remembers, because etcd's last reported index may be stale. */
-  async #examine(heard: RaftPlace, by: string): Promise<void> {
+  async #examine(heard: RaftPosition, by: string): Promise<void> {
     const log = await this.#readLog(0)
     if (log !== null && heard.memberId === log.memberId && heard.index > log.index)
       this.#foundOut(msg`its Raft log ends at entry ${log.index}, but ${by} saw it reach ${heard.index}`)
@@ -205,13 +205,13 @@ export class RaftCheck {
   }
 
   async #decide(): Promise<void> {
-    const { log, places, holds, onLeftOut, logger } = this.#o
+    const { log, positions, holds, onLeftOut, logger } = this.#o
     try {
       const asked = await this.#askAll()
       const facts = await this.#facts(asked)
       if (this.#stopped) return
       const forgotten = facts.decided ? null : forgottenOf(facts)
-      if (forgotten !== null && places.loss === null) places.lost(forgotten)
+      if (forgotten !== null && positions.loss === null) positions.lost(forgotten)
       const { start, loss } = decideStart(facts)
       this.loss = loss && inEnglish(loss)
       if (start === 'start') {
@@ -242,13 +242,13 @@ export class RaftCheck {
   }
 
   async #facts(witnesses: readonly Witness[]): Promise<StartFacts> {
-    const { places, nodeId, peers, decided, tookPart, clock } = this.#o
+    const { positions, nodeId, peers, decided, tookPart, clock } = this.#o
     const log = await this.#readLog(0)
     return {
       decided,
-      found: places.loss,
+      found: positions.loss,
       log: log && ownOf(log),
-      noted: places.of(nodeId),
+      noted: positions.of(nodeId),
       tookPart: tookPart(),
       members: peers().length + 1,
       witnesses,
@@ -264,8 +264,8 @@ export class RaftCheck {
 
   /** Returns null if the peer does not respond. */
   async #ask(peer: KnownPeer): Promise<Awake | null> {
-    const { call, places, logger } = this.#o
-    const known = places.of(peer.nodeId)
+    const { call, positions, logger } = this.#o
+    const known = positions.of(peer.nodeId)
     try {
       const log = await this.#readLog(freshMs)
       const question = {
@@ -303,9 +303,9 @@ export class RaftCheck {
 
   /** Records the loss and restarts, so that this node stops voting. The check at startup then decides with all the evidence. */
   #stopFor(loss: Text): void {
-    const { places, restart } = this.#o
-    if (this.#stopped || !this.#runs || places.loss !== null) return
-    places.lost(loss)
+    const { positions, restart } = this.#o
+    if (this.#stopped || !this.#runs || positions.loss !== null) return
+    positions.lost(loss)
     restart(inEnglish(loss))
   }
 

@@ -12,7 +12,7 @@ import {
   forgottenOf,
   lastOfTerms,
   type OwnLog,
-  type RaftPlace,
+  type RaftPosition,
   type StartFacts,
   type Witness,
 } from './raft-start.ts'
@@ -32,7 +32,7 @@ interface Disk {
   /** Entries that its state has. */
   applied: number
   term: number
-  places: Record<string, RaftPlace>
+  positions: Record<string, RaftPosition>
   found: string | null
 }
 
@@ -52,7 +52,7 @@ class Member {
     this.name = name
     // It has joined, which is an entry that all have.
     const log = [{ term: 1, no: 0 }]
-    this.disk = { memberId: `${name}1`, log, commit: 1, applied: 1, term: 1, places: {}, found: null }
+    this.disk = { memberId: `${name}1`, log, commit: 1, applied: 1, term: 1, positions: {}, found: null }
   }
 
   get log(): Entry[] {
@@ -231,7 +231,7 @@ export class RaftSimulation {
   }
 
   private note(member: Member, { name, disk }: Member): void {
-    if (disk.commit > 0) member.disk.places[name] = { memberId: disk.memberId, index: disk.commit }
+    if (disk.commit > 0) member.disk.positions[name] = { memberId: disk.memberId, index: disk.commit }
   }
 
   private stop(member: Member): void {
@@ -257,11 +257,11 @@ export class RaftSimulation {
       const witness: Witness = {
         name: other.name,
         writes: this.leader !== null && other.runs && this.isMajority(this.running),
-        heard: other.disk.places[name] ?? null,
+        heard: other.disk.positions[name] ?? null,
         runs: other.runs,
         log: facts,
         entries: own === null || facts === null ? [] : comparable(facts, lastOfTerms(own)),
-        known: disk.places[other.name] ?? null,
+        known: disk.positions[other.name] ?? null,
       }
       // The peer learns of its loss from the query.
       if (forgot(witness) && !this.isNeeded(other)) this.lost(other, 'another member knows of more')
@@ -271,7 +271,7 @@ export class RaftSimulation {
       decided: false,
       found: disk.found,
       log: own,
-      noted: disk.places[name] ?? null,
+      noted: disk.positions[name] ?? null,
       tookPart: disk.applied > 0,
       members: this.members.length,
       witnesses,
@@ -294,8 +294,8 @@ export class RaftSimulation {
     if (others.filter(({ votes }) => votes).length <= voters.length / 2) return
     this.ids += 1
     const memberId = `${member.name}${this.ids}`
-    const places = { [member.name]: { memberId, index: 0 } }
-    member.disk = { memberId, log: null, commit: 0, applied: 0, term: 0, places, found: null }
+    const positions = { [member.name]: { memberId, index: 0 } }
+    member.disk = { memberId, log: null, commit: 0, applied: 0, term: 0, positions, found: null }
     member.votes = false
   }
 }

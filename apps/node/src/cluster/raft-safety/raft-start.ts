@@ -6,20 +6,20 @@
 
 import { msg } from '@holdfast/api/contract/node-text'
 import type { Text } from '@holdfast/api/contract/text-fields'
-import type { TermPlace } from '../../log/etcd/raft-log.ts'
+import type { TermPosition } from '../../log/etcd/raft-log.ts'
 
 /** The furthest position that a member's log is known to have reached. */
-export interface RaftPlace {
+export interface RaftPosition {
   memberId: string
   /** 0 if the member has just received this id and has no log yet. */
   index: number
 }
 
 /** The facts that are read from a member's log folder. */
-export interface LogFacts extends RaftPlace {
+export interface LogFacts extends RaftPosition {
   /** The commit index: a majority has the entries up to here. */
   commit: number
-  terms: TermPlace[]
+  terms: TermPosition[]
 }
 
 /** An entry's index, term and content checksum. */
@@ -36,7 +36,7 @@ export interface Witness {
   /** Whether the peer can write without this node, because it is the leader or follows one. */
   writes: boolean
   /** The furthest position that the peer has seen this node reach, or null. */
-  heard: RaftPlace | null
+  heard: RaftPosition | null
   /** The end of the peer's own log. Null if it has no log. */
   log: LogFacts | null
   /** For each term that both logs contain, the last entry of that term that both should have. */
@@ -44,7 +44,7 @@ export interface Witness {
   /** Whether the peer's etcd is running. */
   runs: boolean
   /** The furthest position that this node has seen the peer reach, or null. */
-  known: RaftPlace | null
+  known: RaftPosition | null
 }
 
 export interface StartFacts {
@@ -54,7 +54,7 @@ export interface StartFacts {
   found: Text | null
   log: OwnLog | null
   /** This node's own position as recorded in node.db. Null if there is none, as before its first start. */
-  noted: RaftPlace | null
+  noted: RaftPosition | null
   /** Whether the state contains entries that this node can only have applied from its own Raft log. */
   tookPart: boolean
   /** Members, this node included. */
@@ -126,7 +126,7 @@ export function forgottenOf({ log, noted, tookPart, witnesses }: StartFacts): Te
   return null
 }
 
-const isSame = (heard: RaftPlace, noted: RaftPlace | null) =>
+const isSame = (heard: RaftPosition, noted: RaftPosition | null) =>
   noted === null || heard.memberId === noted.memberId
 
 /**
@@ -162,7 +162,7 @@ export function conflict(own: OwnLog, { log, entries }: Pick<Witness, 'log' | 'e
 const differ = (a: number | null, b: number | null) => a !== null && b !== null && a !== b
 
 /** Selects the entries of this log with which a peer can compare its own, given the last entry of each term in the peer's log. */
-export function comparable(own: OwnLog, ends: readonly TermPlace[]): KnownEntry[] {
+export function comparable(own: OwnLog, ends: readonly TermPosition[]): KnownEntry[] {
   return ends.flatMap(([end, term]): KnownEntry[] => {
     const last = lastOfTerms(own).find((each) => each[1] === term)
     const index = Math.min(end, last?.[0] ?? 0)
@@ -171,10 +171,10 @@ export function comparable(own: OwnLog, ends: readonly TermPlace[]): KnownEntry[
   })
 }
 
-export function lastOfTerms({ index, terms }: Pick<LogFacts, 'index' | 'terms'>): TermPlace[] {
+export function lastOfTerms({ index, terms }: Pick<LogFacts, 'index' | 'terms'>): TermPosition[] {
   return terms.map(([, term], i) => [(terms[i + 1]?.[0] ?? index + 1) - 1, term])
 }
 
-function termAt(terms: readonly TermPlace[], index: number): number | null {
+function termAt(terms: readonly TermPosition[], index: number): number | null {
   return terms.findLast(([from]) => from <= index)?.[1] ?? null
 }

@@ -24,7 +24,7 @@ export async function recoveryPlan(core: Authority, cluster: ClusterNode): Promi
   const others = await Promise.all(
     cluster.peers().map(async (peer) => {
       // Without a quorum, the stored position is all that is known about an unreachable member.
-      const known = cluster.places.of(peer.nodeId)
+      const known = cluster.positions.of(peer.nodeId)
       const status = await statusOf(cluster, peer)
       const { nodeId, name } = peer
       return {

@@ -100,7 +100,7 @@ async function writeHistory(
   const { keys, files, secrets, now, startAt } = options
   const random = seededRandom(seed)
   const history = new History(core, clock)
-  const places = new Map<string, Place>()
+  const locations = new Map<string, Place>()
   // One hash serves all: they have the same password, and a hash for each would take as long as the history.
   const passwordHash = await core.passwords.hash(demoPassword, 'demo')
   const identityOf = (deviceName: string) => {
@@ -108,17 +108,17 @@ async function writeHistory(
     return { thumbprint, publicJwk: publicJwk as PublicJwk }
   }
   await history.apply([
-    ...foundingSteps({ startAt, passwordHash, places }),
+    ...foundingSteps({ startAt, passwordHash, locations }),
     ...deviceSteps({ startAt, now, random, identityOf }),
-    ...staffSteps({ startAt, places, passwordHash }),
+    ...staffSteps({ startAt, locations, passwordHash }),
     ...alarmHistorySteps(now),
     ...connectionSteps(startAt + dayMs / 4, secrets),
     ...loginSteps({ now, random }),
     ...chatSteps({
       now: now - scenesMs,
       random,
-      placeOf: (name) => placeIn(places, name),
-      directPlaceOf: (a, b) => placeIn(places, directName(a, b)),
+      placeOf: (name) => placeIn(locations, name),
+      directPlaceOf: (a, b) => placeIn(locations, directName(a, b)),
     }),
     ...dutySteps(now),
     ...sceneSteps(now, files),

@@ -27,9 +27,9 @@ export interface DeviceIdentity {
 export function foundingSteps(options: {
   startAt: number
   passwordHash: string
-  places: Map<string, Place>
+  locations: Map<string, Place>
 }): Step[] {
-  const { startAt, passwordHash, places } = options
+  const { startAt, passwordHash, locations } = options
   const steps: Step[] = []
   let at = startAt
   const next = (apply: Step['apply']): void => {
@@ -60,10 +60,10 @@ export function foundingSteps(options: {
         members: people.filter((p) => p.groups.includes(name)).map((p) => history.person(p.name).id),
       }),
     )
-  for (const channel of channels) next((history) => makeChannel(history, channel, places))
+  for (const channel of channels) next((history) => makeChannel(history, channel, locations))
   for (const [a, b] of directs)
     next(async (history) => {
-      placeIn(places, directName(a, b)).id = await history.direct(a, b)
+      placeIn(locations, directName(a, b)).id = await history.direct(a, b)
     })
   return steps
 }
@@ -71,18 +71,18 @@ export function foundingSteps(options: {
 export const directName = (a: string, b: string): string => `${a} and ${b}`
 
 /** The place by its name; made here at the first mention, with its id to come. */
-export function placeIn(places: Map<string, Place>, name: string): Place {
-  const place = places.get(name) ?? { name, id: '' }
-  places.set(name, place)
+export function placeIn(locations: Map<string, Place>, name: string): Place {
+  const place = locations.get(name) ?? { name, id: '' }
+  locations.set(name, place)
   return place
 }
 
 async function makeChannel(
   history: History,
   channel: (typeof channels)[number],
-  places: Map<string, Place>,
+  locations: Map<string, Place>,
 ): Promise<void> {
-  const place = placeIn(places, channel.name)
+  const place = placeIn(locations, channel.name)
   place.id = newId('c', history.clock.now())
   await history.control('channel.create', channel.by, {
     id: place.id,
@@ -180,10 +180,10 @@ export function deviceSteps(options: {
 /** What administrators, and some who tried their luck, did in these weeks. */
 export function staffSteps(options: {
   startAt: number
-  places: Map<string, Place>
+  locations: Map<string, Place>
   passwordHash: string
 }): Step[] {
-  const { startAt, places, passwordHash } = options
+  const { startAt, locations, passwordHash } = options
   const steps: Step[] = []
   const on = (day: number, apply: Step['apply']): void => {
     steps.push({ at: Math.round(startAt + day * dayMs), apply })
@@ -220,7 +220,7 @@ export function staffSteps(options: {
   on(17.2, (history) => history.control('person.suspend', 'tomasz', { id: history.person('viktor').id }))
   on(18.5, (history) =>
     history.control('channel.archive', ownerName, {
-      id: placeIn(places, 'winter-storm-drill').id,
+      id: placeIn(locations, 'winter-storm-drill').id,
       archived: true,
     }),
   )
@@ -230,7 +230,7 @@ export function staffSteps(options: {
   )
   on(26.2, (history) =>
     history.control('channel.update', 'elin', {
-      id: placeIn(places, 'gate').id,
+      id: placeIn(locations, 'gate').id,
       topic: 'Trucks, seals, customs holds. Kiosk north: +2 44',
     }),
   )

@@ -94,9 +94,9 @@ function readHeader(text: string | undefined): CourierHeader {
 }
 
 /** Null: it was sealed with another key, or for another place. */
-function unsealed(key: Uint8Array, text: string, place: string): { t?: string } | null {
+function unsealed(key: Uint8Array, text: string, position: string): { t?: string } | null {
   try {
-    return (parseJson(unseal(key, text, place)) as { t?: string } | undefined) ?? null
+    return (parseJson(unseal(key, text, position)) as { t?: string } | undefined) ?? null
   } catch {
     return null
   }

@@ -44,21 +44,21 @@ export class CourierFrames {
     tooOld: string | null
   }> {
     const { store, waiting } = this.#o
-    const [place, at, receipts, signedOut] = await Promise.all([
+    const [position, at, receipts, signedOut] = await Promise.all([
       store.ask('place', null),
       store.ask('at', null),
       store.ask('takeMoved', { isKept: true }),
       store.ask('signedOut', null),
       store.ask('carry', fileId),
     ])
-    const tooOld = whyTooOld({ name: null, version: place.version }, version)
+    const tooOld = whyTooOld({ name: null, version: position.version }, version)
     const readers = new Set(receipts.map(([, personNo]) => personNo))
     const voices = [...this.#o.voices].flatMap(([no, all]) => (waiting.has(no) || readers.has(no) ? all : []))
     const attachments = this.#o.attachments()
     /** Numbers of the entries that stay because of their files; complete after the last frame. */
     const left: number[] = []
     async function* frames(): AsyncGenerator<EdgeFrame> {
-      yield { t: 'place', place: placeForAnyCore(place) }
+      yield { t: 'place', place: placeForAnyCore(position) }
       for (const { tokenHash, proof, nonce } of voices) yield { t: 'show', n: 0, tokenHash, proof, nonce }
       yield { t: 'marks', marks: receipts }
       if (tooOld !== null) return
@@ -79,7 +79,7 @@ export class CourierFrames {
       for (const tokenHash of signedOut) yield { t: 'end', n: 0, tokenHash }
     }
     return {
-      since: { index: place.index, branch: place.branch, at },
+      since: { index: position.index, branch: position.branch, at },
       frames: frames(),
       left,
       tooOld: tooOld && inEnglish(tooOld),

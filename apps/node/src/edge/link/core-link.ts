@@ -22,7 +22,7 @@ import {
   type CoreFrame,
   edgePath,
   type HelloFrame,
-  type Place,
+  type ReplicaPosition,
   type StateFrame,
   type TellFrame,
 } from './protocol.ts'
@@ -60,7 +60,7 @@ export interface CoreLinkOptions {
   urls: () => readonly string[]
   /** PEM of the authorities that home's certificates are of. */
   authorities: () => string
-  place: () => Promise<Place>
+  place: () => Promise<ReplicaPosition>
   onState: (frame: StateFrame) => void
   onTold: (frame: TellFrame) => void
   onCut: () => void
@@ -280,8 +280,8 @@ export class CoreLink {
   }
 
   async #tellPlace(socket: WebSocket): Promise<void> {
-    const place = await this.#o.place()
-    if (socket === this.#socket) this.sendQueue.ask({ t: 'place', place })
+    const position = await this.#o.place()
+    if (socket === this.#socket) this.sendQueue.ask({ t: 'place', place: position })
   }
 
   #heard(): void {

@@ -113,7 +113,7 @@ export interface TellOptions {
 }
 
 /** What an edge has. */
-export interface Place {
+export interface ReplicaPosition {
   index: number
   /** Version of home when all records came last. */
   version: string
@@ -191,7 +191,7 @@ export type Forwarded<Command = unknown> = [
 
 export type EdgeFrame =
   | { t: 'follow'; edge: string; version: string; proof: string }
-  | { t: 'place'; place: Place }
+  | { t: 'place'; place: ReplicaPosition }
   | ({ t: 'show'; n: number } & Omit<SessionProof, 'personNo'>)
   /** Who had the token has signed out while the line was cut. */
   | { t: 'end'; n: number; tokenHash: string }

@@ -35,9 +35,9 @@ test('the next connection to a node needs no certificate, unless node or authori
   const known = new TlsResumption()
   /** Whether the node showed no certificate; null: the connection was too weak, and ended. */
   const dial = async (authorities = authority.certificate) => {
-    const place = { url: `https://${host}:${port}`, authorities }
-    const socket = connect({ host, port, ...known.options(place) })
-    known.watch(socket, place)
+    const position = { url: `https://${host}:${port}`, authorities }
+    const socket = connect({ host, port, ...known.options(position) })
+    known.watch(socket, position)
     const left = new Promise((resolve) => socket.once('session', resolve))
     const [data] = (await Promise.race([once(socket, 'data'), once(socket, 'close')])) as [unknown]
     if (!Buffer.isBuffer(data)) return null

@@ -26,7 +26,7 @@ export class TlsResumption {
   }
 
   /** Hears what a new connection leaves. One that is weaker than a first one, because the node has forgotten, ends. */
-  watch(socket: TLSSocket, place: Place): void {
+  watch(socket: TLSSocket, position: Place): void {
     const wasKnown = this.#known !== null
     socket.once('secureConnect', () => {
       if (!wasKnown || socket.isSessionReused()) return
@@ -34,7 +34,7 @@ export class TlsResumption {
       socket.destroy()
     })
     socket.on('session', (session) => {
-      if (!socket.destroyed) this.#known = { ...place, session }
+      if (!socket.destroyed) this.#known = { ...position, session }
     })
   }
 }

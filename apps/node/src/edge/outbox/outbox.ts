@@ -82,8 +82,8 @@ export class Outbox {
     return this.#db.transaction(() => {
       for (const voice of voices) this.#keepVoice(voice)
       return entries.map((entry) => {
-        const place = placeOf(entry)
-        if (place !== null) return place
+        const position = placeOf(entry)
+        if (position !== null) return position
         const { changes } = insert.run({ ...entry, isUrgent: Number(entry.isUrgent) })
         return changes > 0 ? 'new' : 'known'
       })

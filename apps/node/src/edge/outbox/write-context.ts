@@ -6,7 +6,7 @@ import { directKeyOf, isPairKey, peerIdOf } from '../../state/direct-pairs.ts'
 import { messageKey } from '../../state/keys.ts'
 import { operationText, parseOperation } from '../../state/operations/codec.ts'
 import { type RolledBackRow, rolledBackOperation } from '../../state/operations/rolled-back.ts'
-import { entryNameSql, type Place, type StateFrame, type Writer } from '../link/protocol.ts'
+import { entryNameSql, type ReplicaPosition, type StateFrame, type Writer } from '../link/protocol.ts'
 import type { NewEntry, QueuedWrite } from './outbox.ts'
 
 type Numbers = Pick<NewEntry, 'personNo' | 'channelNo'>
@@ -22,7 +22,7 @@ const nameAt = (state: RowReader, channelNo: number, seq: number) =>
   state.all<{ name: string }>(entryNameSql, messageKey(channelNo, seq))[0]?.name
 
 /** By which home sees whether it still has what it sent last. */
-export function newestOf(state: RowReader): Pick<Place, 'newest'> {
+export function newestOf(state: RowReader): Pick<ReplicaPosition, 'newest'> {
   const [last] = state.all<{ no: number; head: number }>(
     'SELECT no, head FROM channel ORDER BY lastAt DESC LIMIT 1',
   )

@@ -17,7 +17,7 @@ import type { SettingKey } from '../../state/settings/table.ts'
 import { decodeEntry, type ReplicatedEntry } from '../link/entry-codec.ts'
 import {
   maxUnrecorded,
-  type Place,
+  type ReplicaPosition,
   type StateFrame,
   unrecordedMark,
   type WireBranches,
@@ -87,7 +87,7 @@ export class Replica implements RowReader {
   }
 
   /** What a new line goes on from. */
-  place(): Place {
+  place(): ReplicaPosition {
     const left = this.all<{ no: number }>(
       'SELECT no FROM channel WHERE NOT EXISTS (SELECT 1 FROM channel_member WHERE channelId = channel.id)',
     ).map(({ no }) => no)
@@ -148,8 +148,8 @@ export class Replica implements RowReader {
     return row === undefined ? null : { seq: seqOf(row.key), at: row.at }
   }
 
-  receiptsOf(places: readonly [channelNo: number, personNo: number][]): ReceiptRow[] {
-    return places.flatMap(([channelNo, personNo]) =>
+  receiptsOf(positions: readonly [channelNo: number, personNo: number][]): ReceiptRow[] {
+    return positions.flatMap(([channelNo, personNo]) =>
       this.all<{ delivered: number; read: number }>(
         'SELECT delivered, read FROM mark WHERE channelNo = ? AND personNo = ?',
         channelNo,

@@ -1,5 +1,5 @@
 import type { RowReader } from '../../state/authors.ts'
-import { mostStale, type Place } from '../link/protocol.ts'
+import { mostStale, type ReplicaPosition } from '../link/protocol.ts'
 
 /** A setting of the edge node itself, stored in its replica. */
 export interface OwnSetting {
@@ -17,7 +17,7 @@ export class StaleEntries {
     this.#state = state
   }
 
-  get place(): Pick<Place, 'stale'> {
+  get place(): Pick<ReplicaPosition, 'stale'> {
     const stale = this.#unexpired().slice(-mostStale)
     return stale.length > 0 ? { stale } : {}
   }

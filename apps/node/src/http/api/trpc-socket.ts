@@ -37,7 +37,7 @@ export class TrpcSockets {
   readonly #server: WebSocketServer
   readonly #watchers = new Set<Watcher>()
   /** Sockets that are open or being upgraded. */
-  #places = 0
+  #slots = 0
 
   constructor(dependencies: HttpDependencies, server: WebSocketServer) {
     this.#dependencies = dependencies
@@ -51,13 +51,13 @@ export class TrpcSockets {
    */
   hold({ personId, role }: Caller): () => void {
     const reserved = allowed('overview.status', role) ? 0 : httpBounds.trpcSocketsForStaff
-    if (this.#places >= httpBounds.trpcSockets - reserved)
+    if (this.#slots >= httpBounds.trpcSockets - reserved)
       throw new HoldfastError('busy', 'Too many subscribers; try again later.')
     const release = this.#dependencies.budgets.hold('liveSockets', personId)
-    this.#places += 1
+    this.#slots += 1
     return () => {
       release()
-      this.#places -= 1
+      this.#slots -= 1
     }
   }
 

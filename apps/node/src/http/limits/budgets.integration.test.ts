@@ -112,13 +112,13 @@ test('one person has some live pages, all people leave a reserve for staff', asy
     socket.on('message', (data) => String(data) === 'PING' && socket.send('PONG'))
     return upgradeStatus(socket)
   }
-  let places = httpBounds.trpcSockets - httpBounds.trpcSocketsForStaff
-  for (let person = 0; places > 0; person++) {
+  let slots = httpBounds.trpcSockets - httpBounds.trpcSocketsForStaff
+  for (let person = 0; slots > 0; person++) {
     const headers = signIn(server, `person${person}`)
-    const own = Math.min(places, shares.liveSockets.atOnce)
+    const own = Math.min(slots, shares.liveSockets.atOnce)
     for (let i = 0; i < own; i++) expect(await open(headers)).toBe(101)
     if (person === 0) expect(await open(headers)).toBe(429)
-    places -= own
+    slots -= own
   }
   expect(await open(signIn(server, 'late'))).toBe(503)
   expect(await open(signIn(server, 'olga', 'owner'))).toBe(101)

@@ -34,17 +34,17 @@ interface Place {
 
 interface Address {
   key: string
-  places: Set<Place>
+  slots: Set<Place>
   waiting: { socket: Socket; goOn: () => void }[]
   timer: NodeJS.Timeout | null
 }
 
 /** By the TCP socket. */
-const places = new WeakMap<object, Place>()
+const slots = new WeakMap<object, Place>()
 
 /** Step 4. What is over the person's share keeps its place. */
 export function countForPerson(connection: object, personId: string): void {
-  const place = places.get(below(connection))
+  const place = slots.get(below(connection))
   if (place === undefined) return
   try {
     place.socket.once('close', place.budgets.hold('signedInConnections', personId))
@@ -65,7 +65,7 @@ export function countElsewhere(connection: object, line: Readable, first: Buffer
     tail = text.slice(-ready.length)
     if (!text.includes(ready)) return
     line.off('data', look)
-    places.get(below(connection))?.free()
+    slots.get(below(connection))?.free()
   }
   line.on('data', look)
 }
@@ -86,7 +86,7 @@ export class OpenConnections {
     const remote = clientAddress(socket)
     if (this.#o.maxConnectionsPerAddress === 0 || isLoopback(remote)) return void goOn()
     const key = addressKey(remote)
-    const address = this.#byAddress.get(key) ?? { key, places: new Set(), waiting: [], timer: null }
+    const address = this.#byAddress.get(key) ?? { key, slots: new Set(), waiting: [], timer: null }
     this.#byAddress.set(key, address)
     address.waiting.push({ socket, goOn })
     this.#admit(address)
@@ -97,13 +97,13 @@ export class OpenConnections {
 
   /** The handshake is over. */
   secured(connection: Socket): void {
-    const place = places.get(below(connection))
+    const place = slots.get(below(connection))
     if (place !== undefined) this.#used(place)
   }
 
   /** The connection is in use until this answer is over; without one, until its own end. */
   use(connection: object, response?: ServerResponse): void {
-    const place = places.get(below(connection))
+    const place = slots.get(below(connection))
     if (place === undefined) return
     place.uses += 1
     response?.once('close', () => this.#used(place))
@@ -115,25 +115,25 @@ export class OpenConnections {
   }
 
   #admit(address: Address): void {
-    while (address.places.size < this.#max) {
+    while (address.slots.size < this.#max) {
       const next = address.waiting.shift()
       if (next === undefined) break
       if (next.socket.destroyed) continue
       this.#place(address, next.socket)
       next.goOn()
     }
-    if (address.places.size === 0) this.#byAddress.delete(address.key)
+    if (address.slots.size === 0) this.#byAddress.delete(address.key)
   }
 
   #place(address: Address, socket: Socket): void {
     const free = () => {
       socket.off('close', free)
-      places.delete(socket)
-      if (address.places.delete(place)) this.#admit(address)
+      slots.delete(socket)
+      if (address.slots.delete(place)) this.#admit(address)
     }
     const place: Place = { socket, uses: 1, idleSince: 0, free, budgets: this.#o.budgets }
-    places.set(socket, place)
-    address.places.add(place)
+    slots.set(socket, place)
+    address.slots.add(place)
     socket.once('close', free)
   }
 
@@ -143,7 +143,7 @@ export class OpenConnections {
     address.timer = setTimeout(() => {
       address.timer = null
       const before = this.#o.clock.monotonic() - httpBounds.lingerMs
-      const idle = [...address.places].filter(({ uses, idleSince }) => uses === 0 && idleSince <= before)
+      const idle = [...address.slots].filter(({ uses, idleSince }) => uses === 0 && idleSince <= before)
       idle.sort((a, b) => a.idleSince - b.idleSince)
       for (const { socket } of idle.slice(0, address.waiting.length)) socket.destroy()
       this.#closeIdle(address)

@@ -109,7 +109,7 @@ export class TestCluster implements AsyncDisposable {
 
   static async start(size: number): Promise<TestCluster> {
     const folder = mkdtempSync(join(tmpdir(), 'holdfast-etcd-'))
-    const places: Place[] = []
+    const members: Place[] = []
     for (let n = 1; n <= size; n += 1) {
       const [clientPort = 0, raftPort = 0] = await freePorts(2)
       const place = {
@@ -119,12 +119,12 @@ export class TestCluster implements AsyncDisposable {
         raftPort,
       }
       mkdirSync(place.folder)
-      places.push(place)
+      members.push(place)
     }
     const names = { hostnames: ['localhost'], ipAddresses: ['127.0.0.1'], nowMs: Date.now() }
     let first: Interconnect | null = null
     const nodes: TestEtcdNode[] = []
-    for (const place of places) {
+    for (const place of members) {
       const request = { ...names, nodeName: place.nodeId }
       const trust: Interconnect =
         first === null
@@ -135,7 +135,7 @@ export class TestCluster implements AsyncDisposable {
       migrate(writer, clusterMigrations)
       writer.exec(insertPerson)
       writer.close()
-      nodes.push(new TestEtcdNode(place, (node) => new EtcdLog(optionsOf(place, places, trust, node))))
+      nodes.push(new TestEtcdNode(place, (node) => new EtcdLog(optionsOf(place, members, trust, node))))
     }
     const cluster = new TestCluster(folder, nodes)
     await Promise.all(nodes.map((node) => node.start()))
@@ -177,7 +177,7 @@ export class TestCluster implements AsyncDisposable {
 
 function optionsOf(
   place: Place,
-  places: readonly Place[],
+  members: readonly Place[],
   trust: Interconnect,
   node: TestEtcdNode,
 ): EtcdLogOptions {
@@ -204,7 +204,7 @@ function optionsOf(
       name: place.nodeId,
       peerUrl: url(place),
       raftPort: place.raftPort,
-      initialCluster: places.map((p) => `${p.nodeId}=${url(p)}`).join(','),
+      initialCluster: members.map((p) => `${p.nodeId}=${url(p)}`).join(','),
       initialState: 'new',
       clusterToken: 'test',
       forceNew: false,

@@ -61,20 +61,20 @@ export async function createMembers(count: number, flags = ''): Promise<TestMemb
   const { authority, node } = await createInterconnect(folder, { ...names, nodeName: 'n', facility: 'Test' })
   const binary = etcdWithFlags(folder, flags)
   const ports = await freePorts(2 * count)
-  const places = ports.slice(0, count).map((raftPort, n) => ({
+  const hosts = ports.slice(0, count).map((raftPort, n) => ({
     name: `m${n}`,
     raftPort,
     peerUrl: `https://127.0.0.1:${raftPort}`,
     clientPort: ports[count + n] as number,
   }))
-  const members = places.map(
+  const members = hosts.map(
     (place) =>
       new TestMember(
         {
           ...place,
           binary,
           folder: join(folder, place.name),
-          initialCluster: places.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(','),
+          initialCluster: hosts.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(','),
           initialState: 'new',
           clusterToken: 'test',
           forceNew: false,

@@ -9,7 +9,7 @@ import { crc32 } from 'node:zlib'
 import { walFolder } from './etcd-process.ts'
 
 /** A place in the log, and the term of the entry there. */
-export type TermPlace = [index: number, term: number]
+export type TermPosition = [index: number, term: number]
 
 export interface RaftLog {
   /** Decimal. */
@@ -22,7 +22,7 @@ export interface RaftLog {
   /** The member's current term, and the id of the member that it voted for in that term (0: none). */
   vote: { term: number; memberId: bigint }
   /** Where each term begins, oldest first; what was before the first is not known. */
-  terms: TermPlace[]
+  terms: TermPosition[]
   /** CRC-32 of what the entries hold, up to the last one. Every request has an id, so other entries have other sums. */
   sums: number[]
 }
@@ -50,7 +50,7 @@ export class RaftLogReader {
   #logs: RaftLog[] = []
   /** The newest segment, and where the next record begins there. */
   #segment = ''
-  #place: RecordPlace = start
+  #place: RecordPosition = start
   #last: Promise<RaftLog | null> = Promise.resolve(null)
 
   constructor(etcdFolder: string) {
@@ -65,7 +65,7 @@ export class RaftLogReader {
   }
 
   /** The position after the last complete record that was read. */
-  get tail(): RecordPlace & { file: string } {
+  get tail(): RecordPosition & { file: string } {
     const { end, crc } = this.#place
     return { file: join(this.#folder, this.#segment), end, crc }
   }
@@ -107,15 +107,15 @@ export class RaftLogReader {
 }
 
 /** Behind a record. */
-interface RecordPlace {
+interface RecordPosition {
   end: number
   /** Of the data of this record and all before it. */
   crc: number
 }
 
-const start: RecordPlace = { end: 0, crc: 0 }
+const start: RecordPosition = { end: 0, crc: 0 }
 
-interface LogRecord extends RecordPlace {
+interface LogRecord extends RecordPosition {
   kind: number
   data: Buffer
 }
@@ -154,7 +154,7 @@ function place(log: RaftLog, index: number, term: number, data: Buffer | null): 
  * Up to the first record that is not there as a whole: the file is as long as a full one from the start, filled with zeros. etcd
  * writes in pages, and a page may end within a record, whose rest is zeros until the next one is written.
  */
-async function* recordsOf(file: FileHandle, from: RecordPlace): AsyncGenerator<LogRecord> {
+async function* recordsOf(file: FileHandle, from: RecordPosition): AsyncGenerator<LogRecord> {
   let last: LogRecord | null = null
   let crcBefore = from.crc
   for await (const record of framesOf(file, from.end)) {

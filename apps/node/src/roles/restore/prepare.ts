@@ -89,8 +89,8 @@ export async function prepareNode(options: {
   if (!head.about.signed && !options.allowUnsigned)
     throw new BackupError('unsigned', `${name} is not signed. ${unsignedBackupText}`)
   say('decrypt')
-  const places = await filesOf(file, head)
-  const attached = [...(places?.values() ?? [])]
+  const locations = await filesOf(file, head)
+  const attached = [...(locations?.values() ?? [])]
   // A trial keeps one attached file at a time.
   const fileBytes = isTrial
     ? attached.reduce((most, { bytes }) => Math.max(most, bytes), 0)
@@ -98,8 +98,8 @@ export async function prepareNode(options: {
   const manifest = await unpack(file, { head, key, folder, fileBytes: fileBytes + reserveBytes })
   say('database')
   const counts = checkCopy(join(folder, 'cluster.db'), { manifest, name })
-  if (places !== null) say('files')
-  const { files, lostFiles } = await restoreFiles(places, { folder, key, isTrial })
+  if (locations !== null) say('files')
+  const { files, lostFiles } = await restoreFiles(locations, { folder, key, isTrial })
   say('adopt')
   const nodeName = options.nodeName ?? manifest.node.name
   const taken = await takeOver(folder, { manifest, nodeName, sha256: head.sha256, isDrill })

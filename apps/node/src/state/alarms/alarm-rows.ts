@@ -80,7 +80,7 @@ function alarmOf(row: AlarmRow): Alarm {
 }
 
 /** The place of an alarm in the history. */
-export type AlarmPlace = Pick<Alarm, 'at' | 'channelNo' | 'seq'>
+export type AlarmCursor = Pick<Alarm, 'at' | 'channelNo' | 'seq'>
 
 /** With a plain `?`, SQLite plans many sorted queries again on every call. */
 const openOfOrigin = 'closeReason IS NULL AND channelNo = +? AND senderNo = +?'
@@ -135,7 +135,7 @@ export class AlarmRows implements AlarmSource {
   }
 
   /** Closed alarms before a place, newest first. Those without a stored state may still be taken. */
-  endedBefore(channelNos: readonly number[], { at, channelNo, seq }: AlarmPlace, limit: number): Alarm[] {
+  endedBefore(channelNos: readonly number[], { at, channelNo, seq }: AlarmCursor, limit: number): Alarm[] {
     const where = `channelNo IN (SELECT value FROM json_each(?)) AND at <= +? AND (+at, +channelNo, +seq) < (?, ?, ?)
       AND +closeReason IS NOT NULL AND ifnull(state, 'ended') = 'ended' ORDER BY at DESC, channelNo DESC, seq DESC LIMIT +?`
     return this.#select(where, JSON.stringify(channelNos), at, at, channelNo, seq, limit)

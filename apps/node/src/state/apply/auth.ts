@@ -17,7 +17,7 @@ import {
   rememberPlace,
   removeSession,
   revokePagersOf,
-} from './places.ts'
+} from './session-locations.ts'
 import type { SessionPayload } from './session-payload.ts'
 
 export const wrongPassword = 'Name or password is wrong.'

@@ -14,7 +14,7 @@ import { tell } from '../notices.ts'
 import { recordConnections } from './device-connections.ts'
 import { countDevicesFromNow } from './past.ts'
 import { personOf } from './people.ts'
-import { demandSession, noteShown, revokeDevice } from './places.ts'
+import { demandSession, noteShown, revokeDevice } from './session-locations.ts'
 
 /** Devices that one person may have enrolled and not revoked. */
 const maxDevicesPerPerson = 50

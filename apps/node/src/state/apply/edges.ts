@@ -6,7 +6,7 @@ import type { Setting } from '../settings/table.ts'
 import { deleteSetting, storeSetting } from '../store-setting.ts'
 import { grantOf } from './grant-of.ts'
 import { awayMs, endSessionsThrough, formerEdge, markSince, nextEdgeNo, rememberEdge } from './lost-edges.ts'
-import { noteShown } from './places.ts'
+import { noteShown } from './session-locations.ts'
 
 /** Edge nodes of a facility, invited ones included. */
 export const maxEdges = 500

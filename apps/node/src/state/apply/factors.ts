@@ -12,7 +12,7 @@ import { tell } from '../notices.ts'
 import { storeSetting } from '../store-setting.ts'
 import { insertRecoveryCodes } from './auth.ts'
 import { admitAccountChange, endSessions, personOf } from './people.ts'
-import { demandSession } from './places.ts'
+import { demandSession } from './session-locations.ts'
 
 /** Periods before and after the expected one whose codes are taken: a minute for typing and for clocks that drift. */
 export const codeWindow = 2

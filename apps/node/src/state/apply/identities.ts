@@ -12,8 +12,8 @@ import { credentialsSince, devicesSince, linkCutoff, unlinkCutoff } from '../ide
 import { identityOf, providerTitles } from '../identities/identity.ts'
 import { tell } from '../notices.ts'
 import { endSessions, personOf } from './people.ts'
-import { forgetBrowsers, revokeDevice } from './places.ts'
 import { provisionAccounts, requireUnlinkedSubject } from './provisioning.ts'
+import { forgetBrowsers, revokeDevice } from './session-locations.ts'
 
 export interface Link {
   personId: string

@@ -14,7 +14,7 @@ import { messageKey, seqOf } from '../keys.ts'
 import { isPagerSession } from '../pager-session.ts'
 import { append, writtenByNode } from './entries.ts'
 import { timeAtSql } from './messages.ts'
-import { removeSession, revokePagers, wasShownOn } from './places.ts'
+import { removeSession, revokePagers, wasShownOn } from './session-locations.ts'
 
 /** So many are remembered, and all that were lost. */
 const remembered = 100

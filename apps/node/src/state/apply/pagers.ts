@@ -7,7 +7,7 @@ import { pagerSessionId } from '../pager-session.ts'
 import { endless } from '../session-life.ts'
 import { insertDevice } from './devices.ts'
 import { noteShownAtEdge } from './edges.ts'
-import { demandSession } from './places.ts'
+import { demandSession } from './session-locations.ts'
 
 interface AddPayload {
   id: string

@@ -19,7 +19,7 @@ import { notImportedSql } from '../imports/imported.ts'
 import { messageKey } from '../keys.ts'
 import { tell } from '../notices.ts'
 import { dropGivenPowers } from './given-powers.ts'
-import { revokeDevice, wasShownOn } from './places.ts'
+import { revokeDevice, wasShownOn } from './session-locations.ts'
 
 const importedSql = `SELECT 1 FROM message WHERE key > ? AND key <= ? AND NOT ${notImportedSql} LIMIT 1`
 

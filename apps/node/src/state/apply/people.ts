@@ -31,8 +31,14 @@ import { eraseFilesOf } from './files.ts'
 import { dropGivenPowers } from './given-powers.ts'
 import { demandStaffScope } from './grant-scope.ts'
 import { closePast, passwordChosen } from './past.ts'
-import { demandSession, endSessionsOn, forgetBrowsers, removeSession, revokePagersOf } from './places.ts'
 import { dropPreferences } from './preferences.ts'
+import {
+  demandSession,
+  endSessionsOn,
+  forgetBrowsers,
+  removeSession,
+  revokePagersOf,
+} from './session-locations.ts'
 import { dropSetAside } from './set-aside.ts'
 
 export interface PersonAddPayload {

@@ -24,7 +24,7 @@ import { addMembers, groupLike, setMemberRole } from './channels.ts'
 import { demandManager } from './members.ts'
 import { closePast } from './past.ts'
 import { addPerson, demandRank, personOf } from './people.ts'
-import { removeSession } from './places.ts'
+import { removeSession } from './session-locations.ts'
 
 interface NewToken {
   id: string

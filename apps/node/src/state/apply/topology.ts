@@ -1,6 +1,11 @@
 /** How the drawing of the nodes looks: where each stands, what their networks are called, and the picture behind them. */
 import { createHash } from 'node:crypto'
-import { type Drawing, maxPlaces, pictureBytes, type TopologyPicture } from '@holdfast/api/contract/topology'
+import {
+  type Drawing,
+  maxPositions,
+  pictureBytes,
+  type TopologyPicture,
+} from '@holdfast/api/contract/topology'
 import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { storeSetting } from '../store-setting.ts'
 
@@ -10,16 +15,16 @@ const action = 'settings.topology-changed'
 const arrange: Handler<Drawing & { version: number }> = (applying, p, actor) => {
   if (applying.directory.settings.version('topology') !== p.version)
     refuse('conflict', 'Someone else changed the diagram; reload it and try again.')
-  const places = Object.entries(p.places)
-  if (places.length > maxPlaces || Object.keys(p.networks).length > maxPlaces)
-    refuse('too-many', `A diagram can have at most ${maxPlaces} positions and network names.`)
-  if (!places.flatMap(([, place]) => place).every(isShare))
+  const positions = Object.entries(p.places)
+  if (positions.length > maxPositions || Object.keys(p.networks).length > maxPositions)
+    refuse('too-many', `A diagram can have at most ${maxPositions} positions and network names.`)
+  if (!positions.flatMap(([, place]) => place).every(isShare))
     refuse('bad-request', 'A position must be 2 numbers from 0 to 1.')
   storeSetting(applying, 'topology', { places: p.places, networks: p.networks })
   applying.audit(actor, {
     action,
     target: 'facility',
-    detail: { placed: places.length, networks: p.networks },
+    detail: { placed: positions.length, networks: p.networks },
   })
 }
 

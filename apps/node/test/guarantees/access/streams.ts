@@ -50,10 +50,10 @@ export class Streams {
   }
 
   /** Opens the missing streams. Pagers always get a new one, because each stream limits its rate of rings. */
-  async open(places: readonly Place[], credentials: readonly Credential[]): Promise<void> {
+  async open(locations: readonly Place[], credentials: readonly Credential[]): Promise<void> {
     const { model } = this.#f
     for (const stream of this.#all) if (stream.name === 'pagerStream') stream.isRetired = true
-    const wanted = places.flatMap((place) => credentials.map((credential) => ({ place, credential })))
+    const wanted = locations.flatMap((place) => credentials.map((credential) => ({ place, credential })))
     const missing = wanted.filter(
       ({ place, credential }) =>
         (credential.kind !== 'receiver' || place.name === 'core') &&

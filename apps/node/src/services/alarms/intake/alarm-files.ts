@@ -142,11 +142,11 @@ async function storeAttachments(
     }
   }
   // Notes take less than half of a message, so only a longer text can need a file.
-  const places = limits.messageFiles - (textBytes > limits.bodyBytes / 2 ? 1 : 0)
-  for (const file of files.slice(0, places)) await upload(file)
-  if (files.length > places)
+  const slots = limits.messageFiles - (textBytes > limits.bodyBytes / 2 ? 1 : 0)
+  for (const file of files.slice(0, slots)) await upload(file)
+  if (files.length > slots)
     stored.notes.push(
-      msg`${files.length - places} of ${files.length} attachments were not stored. A message holds ${limits.messageFiles} files.`,
+      msg`${files.length - slots} of ${files.length} attachments were not stored. A message holds ${limits.messageFiles} files.`,
     )
   if (!fitsMessage(text, stored.notes))
     await upload({ name: 'full-text.txt', type: 'text/plain', content: new TextEncoder().encode(text) })

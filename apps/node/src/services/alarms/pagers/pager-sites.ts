@@ -1,5 +1,5 @@
 import { maxListedChannels, type PagerSite } from '@holdfast/api/contract/pagers'
-import { wasShownOn } from '../../../state/apply/places.ts'
+import { wasShownOn } from '../../../state/apply/session-locations.ts'
 import type { DeviceRecord, Directory } from '../../../state/directory.ts'
 import { isServedAt, sitesOf } from '../../../state/edge-scope.ts'
 import { pagerSessionId } from '../../../state/pager-session.ts'

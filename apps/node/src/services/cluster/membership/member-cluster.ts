@@ -264,10 +264,10 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
     }
     writePendingRecovery(core, pending)
     // etcd panics when it is forced to continue as a learner. Only a voter can have reported its position.
-    const isVoter = (cluster.places.of(cluster.nodeId)?.index ?? 0) > 0
+    const isVoter = (cluster.positions.of(cluster.nodeId)?.index ?? 0) > 0
     if (cluster.check.loss === null && isVoter)
       core.folder.membership.update({ generation, forceNew: true, peers: [] })
-    else beginAgain(core.folder, cluster.places, { generation, raftPort: config.raftPort })
+    else beginAgain(core.folder, cluster.positions, { generation, raftPort: config.raftPort })
     restart('the node continues alone after quorum loss')
     return plan
   }

@@ -145,7 +145,7 @@ class Log {
   /** Of the file, with the room behind the last record. */
   #size: number
   /** Files that may be nowhere else on the disk, each with the place of its record. */
-  readonly #places = new Map<string, number>()
+  readonly #positions = new Map<string, number>()
   #emptying: Promise<void> | null = null
 
   constructor(path: string, folder: string) {
@@ -156,10 +156,10 @@ class Log {
 
   async append(files: readonly LoggedFile[]): Promise<void> {
     const pieces: Uint8Array[] = []
-    const places: [id: string, place: number][] = []
+    const positions: [id: string, place: number][] = []
     let end = this.bytes
     for (const file of files) {
-      places.push([file.id, end])
+      positions.push([file.id, end])
       pieces.push(headOf(file), ...file.pieces)
       end += recordHeadBytes + lengthOf(file.pieces)
     }
@@ -167,7 +167,7 @@ class Log {
     writeAll(this.#fd, pieces, this.bytes)
     for (const piece of pieces) freeBytes(piece)
     await datasync(this.#fd)
-    for (const [id, place] of places) this.#places.set(id, place)
+    for (const [id, place] of positions) this.#positions.set(id, place)
     this.bytes = end
   }
 
@@ -179,9 +179,9 @@ class Log {
   }
 
   forget(id: string): void {
-    const place = this.#places.get(id)
+    const place = this.#positions.get(id)
     if (place === undefined) return
-    this.#places.delete(id)
+    this.#positions.delete(id)
     writeAll(this.#fd, [Buffer.alloc(recordHeadBytes - idAt)], place + idAt)
   }
 
@@ -195,12 +195,12 @@ class Log {
 
   async #empty(folder: string): Promise<void> {
     if (this.#size === 0) return
-    const ids = [...this.#places.keys()]
+    const ids = [...this.#positions.keys()]
     for (let at = 0; at < ids.length; at += flushFiles)
       await Promise.all(ids.slice(at, at + flushFiles).map((id) => flushFile(join(folder, id))))
     await syncFolder(folder)
     ftruncateSync(this.#fd, 0)
-    this.#places.clear()
+    this.#positions.clear()
     this.#size = 0
     this.bytes = 0
     await datasync(this.#fd)
@@ -220,7 +220,7 @@ class Log {
         if (sumOf(head.subarray(idAt), [content]) !== head.readUInt32BE(4)) return
         putBack(join(folder, id), content)
         freeBytes(content)
-        this.#places.set(id, this.bytes)
+        this.#positions.set(id, this.bytes)
       }
       this.bytes = end
     }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { recovered } from '../../../state/apply/places.ts'
+import { recovered } from '../../../state/apply/session-locations.ts'
 import type { SessionRecord } from '../../../state/directory.ts'
 import { TestMachine } from '../../../state/machine-fixture.ts'
 import { isOnDevice } from './device-policy.ts'

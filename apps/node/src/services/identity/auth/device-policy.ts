@@ -12,7 +12,7 @@
 import { deviceRequired } from '@holdfast/api/contract/access'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { isPager } from '@holdfast/api/contract/pager-link'
-import { recovered, wasShownOn } from '../../../state/apply/places.ts'
+import { recovered, wasShownOn } from '../../../state/apply/session-locations.ts'
 import type { Directory, SessionRecord } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
 

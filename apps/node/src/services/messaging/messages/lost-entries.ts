@@ -17,7 +17,7 @@ export const alertMs = 7 * 86_400_000
 /** A machine that is set back says so within this time: what is older was stored before the snapshot. */
 export const noticedMs = 30_000
 /** Places of clients that wait to be compared with the cluster's log; more are not looked at. */
-const mostPlaces = 1000
+const maxPositions = 1000
 const alertCode = 'state-went-back'
 /** Channels named in the alert. */
 const namedChannels = 5
@@ -103,7 +103,7 @@ export class LostEntries {
     // Once a run was begun again, who is ahead of it is a client with a fault.
     for (const [id, place] of this.wasTold ? [] : Object.entries(since))
       if (!readIndex) this.noteAhead(personNo, id, place)
-      else if (place > this.headOf(id) && this.ahead.length < mostPlaces)
+      else if (place > this.headOf(id) && this.ahead.length < maxPositions)
         this.ahead.push([personNo, id, place])
     if (readIndex) void this.compare(readIndex)
     else this.weigh(personNo)
@@ -123,14 +123,14 @@ export class LostEntries {
     if (this.isComparing) return
     this.isComparing = true
     while (this.ahead.length > 0) {
-      const places = this.ahead.splice(0)
+      const positions = this.ahead.splice(0)
       try {
         await readIndex()
       } catch {
         // Without a majority nobody knows. Clients say it again with each connection.
         continue
       }
-      for (const [personNo, id, place] of places)
+      for (const [personNo, id, place] of positions)
         if (this.noteAhead(personNo, id, place)) this.weigh(personNo)
     }
     this.isComparing = false

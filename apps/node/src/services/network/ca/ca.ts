@@ -110,8 +110,8 @@ export class CaService implements CaApi {
   /** Of the other members only the address in the cluster is known here. */
   private usedNames(): string[] {
     const { folder, directory } = this.o
-    const places = [...directory.nodes.values(), sharedAddressOf(directory)]
-    return [...folder.publicNames(), ...places.flatMap((place) => place?.address ?? [])]
+    const members = [...directory.nodes.values(), sharedAddressOf(directory)]
+    return [...folder.publicNames(), ...members.flatMap((place) => place?.address ?? [])]
   }
 
   private laggards(id: string): { laggards: CaLaggard[]; others: number } {

@@ -75,7 +75,7 @@ function wayOf(from: Reached, to: Reached): { from: Place; to: Place } | null {
 const commentLength = 31
 
 const commentOf = ({ from, to }: Passage): string => {
-  const names = (places: Place[]) => places.map(({ name }) => name).join(', ')
+  const names = (destinations: Place[]) => destinations.map(({ name }) => name).join(', ')
   const text = `${names(from)} to ${names(to)}`
   return text.length <= commentLength ? text : `${text.slice(0, commentLength - 1)}…`
 }
@@ -86,8 +86,8 @@ const oneOf = (values: readonly (string | number)[]): string => {
 }
 
 /** A name may be a word of nftables, such as `log`. */
-const addressesOf = (places: readonly Place[]): string[] =>
-  places.map(({ address }) => (isIP(address) === 0 ? `"${address}"` : address))
+const addressesOf = (destinations: readonly Place[]): string[] =>
+  destinations.map(({ address }) => (isIP(address) === 0 ? `"${address}"` : address))
 
 /** Lines for the chain `forward` of nftables, which may drop everything else. */
 export function nftablesOf(passages: readonly Passage[]): string[] {

@@ -67,14 +67,15 @@ export async function gatherFiles(
   const earlier = (await readdir(targetFolder)).filter(
     (name) => name.endsWith(filesSuffix) && name !== basename(to),
   )
-  const places = earlier
+  const locations = earlier
     .toSorted()
     .toReversed()
     .map((name) => join(targetFolder, name))
   const has: BackupContent = { count: 0, bytes: 0, missing: 0 }
   const copied: WantedFile[] = []
   for (const file of wanted) {
-    const isLinked = (await linked(file.id, from, to)) || (await linkedToEarlier(file, places, { from, to }))
+    const isLinked =
+      (await linked(file.id, from, to)) || (await linkedToEarlier(file, locations, { from, to }))
     const isHere = isLinked || (await isFile(join(from, file.id)))
     if (!isHere) has.missing += 1
     else {
@@ -107,12 +108,12 @@ async function linked(id: string, place: string, to: string): Promise<boolean> {
  */
 async function linkedToEarlier(
   { id, size }: WantedFile,
-  places: readonly string[],
+  locations: readonly string[],
   { from, to }: { from: string; to: string },
 ): Promise<boolean> {
-  if (places.length === 0) return false
+  if (locations.length === 0) return false
   const own = await storedHead(join(from, id))
-  for (const place of places) {
+  for (const place of locations) {
     const earlier = await storedHead(join(place, id))
     const isUsable = earlier?.bytes === sizeOnDisk(size) && (own === null || own.head.equals(earlier.head))
     if (isUsable && (await linked(id, place, to))) return true

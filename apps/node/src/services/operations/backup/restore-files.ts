@@ -34,7 +34,7 @@ const namedFiles = 10
  * @param isTrial each copy is removed when it was checked
  */
 export async function restoreFiles(
-  places: ReadonlyMap<string, Place> | null,
+  locations: ReadonlyMap<string, Place> | null,
   { folder, key, isTrial }: { folder: string; key: RecoveryKey; isTrial: boolean },
 ): Promise<{ files: BackupContent; lostFiles: LostFiles[] }> {
   const { files, secrets, recipients } = readFiles(join(folder, 'cluster.db'))
@@ -43,7 +43,7 @@ export async function restoreFiles(
   const to = join(folder, 'files')
   await mkdir(to, { mode: 0o700 })
   for (const file of files) {
-    const place = places?.get(file.id)
+    const place = locations?.get(file.id)
     const path = join(to, file.id)
     const cause = place === undefined ? 'missing' : await bring(place, path, file)
     if (cause === null) {

@@ -29,7 +29,7 @@ export const infoSlot = 'info'
 export const laneOf = ({ entry, outcome, isAllClear }: Page): Lane =>
   entry.priority === 'urgent' && outcome === undefined ? 'urgent' : isAllClear ? 'allClear' : 'chat'
 
-const sharesPlaces = (a: Lane, b: Lane): boolean => (a === 'urgent') === (b === 'urgent')
+const sharesSlots = (a: Lane, b: Lane): boolean => (a === 'urgent') === (b === 'urgent')
 
 export interface Delivery {
   /** Oldest first; never empty. */
@@ -51,7 +51,7 @@ export function messageDeliveries(
       .filter((page) => laneOf(page) === lane)
       .map((page) => ({ page, item: items.of(page, say) }))
     const { visible, groups: limit } = laneLimits[lane]
-    const count = pages.filter((page) => sharesPlaces(laneOf(page), lane)).length
+    const count = pages.filter((page) => sharesSlots(laneOf(page), lane)).length
     const groups = isStorm || count > visible ? groupMessages(own, limit) : own.map((each) => [each])
     const omitted = own.slice(0, own.length - groups.flat().length)
     return groups.map((group, n) => {
@@ -203,7 +203,7 @@ export class MessageTray {
     const latest = [...this.cards, ...added].findLast(({ lane }) => lane === 'allClear')
     const rank = (card: MessageCard) => (card.lane === 'allClear' && card !== latest ? 0 : 1)
     const cleared = (['urgent', 'chat'] as const).flatMap((lane) => {
-      const isOwn = (card: MessageCard) => sharesPlaces(card.lane, lane)
+      const isOwn = (card: MessageCard) => sharesSlots(card.lane, lane)
       const own = this.cards.filter(isOwn).sort((a, b) => rank(a) - rank(b))
       const excess = own.length + added.filter(isOwn).length - laneLimits[lane].visible
       return own.filter(({ newer }, n) => n < excess || newer >= recentPages)

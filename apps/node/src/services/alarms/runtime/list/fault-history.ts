@@ -1,7 +1,7 @@
 /** Pages through the ended faults, newest first. */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { type Alarm, timerOf } from '../../../../state/alarms/alarm.ts'
-import type { AlarmPlace, AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
+import type { AlarmCursor, AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
 import type { AlarmBoard } from '../alarm-board.ts'
 
 const historyLimits = {
@@ -18,10 +18,10 @@ interface HistoryRequest {
   isListed(alarm: Alarm): boolean
 }
 
-const newestFirst = (a: AlarmPlace, b: AlarmPlace): number =>
+const newestFirst = (a: AlarmCursor, b: AlarmCursor): number =>
   b.at - a.at || b.channelNo - a.channelNo || b.seq - a.seq
 
-function placeOf(cursor: string | undefined): AlarmPlace {
+function placeOf(cursor: string | undefined): AlarmCursor {
   const [at = Number.MAX_SAFE_INTEGER, channelNo = 0, seq = 0] = cursor?.split('-').map(Number) ?? []
   return { at, channelNo, seq }
 }
@@ -33,11 +33,11 @@ export async function readHistory(
 ): Promise<{ alarms: Alarm[]; next?: string }> {
   const isRow = (alarm: Alarm) => !hasReturned(rows, alarm) && isListed(alarm)
   const found: Alarm[] = []
-  let from: AlarmPlace | undefined = placeOf(before)
+  let from: AlarmCursor | undefined = placeOf(before)
   for (let scanned = 0; from && found.length <= limit && scanned < historyLimits.scannedRows; ) {
     if (scanned > 0) await nextTurn()
     const count = scanned === 0 ? limit + 1 : historyLimits.batchRows
-    const start: AlarmPlace = from
+    const start: AlarmCursor = from
     const stored = rows.endedBefore(channelNos, start, count)
     const end = stored.length === count ? stored.at(-1) : undefined
     const queued = board.overlay.alarms

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events'
 import { PassThrough } from 'node:stream'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import type { CoreFrame, EdgeFrame, Place, StateFrame } from '../../../../edge/link/protocol.ts'
+import type { CoreFrame, EdgeFrame, ReplicaPosition, StateFrame } from '../../../../edge/link/protocol.ts'
 import type { EdgeLink, EdgeSocket } from '../link/edge-link.ts'
 
 /** Frames that wait for the file. */
@@ -42,7 +42,11 @@ export class CourierSocket extends EventEmitter implements EdgeSocket {
 /** Does what the edge node says, and yields what it lacks up to `index` at least, with the answers. */
 export async function* carry(
   { line, socket }: { line: EdgeLink; socket: CourierSocket },
-  { place, edgeFrames, index }: { place: Place; edgeFrames: AsyncIterable<EdgeFrame>; index: number },
+  {
+    place: position,
+    edgeFrames,
+    index,
+  }: { place: ReplicaPosition; edgeFrames: AsyncIterable<EdgeFrame>; index: number },
 ): AsyncGenerator<StateFrame> {
   let unanswered = 0
   let isRead = false
@@ -53,7 +57,7 @@ export async function* carry(
     }
     line.receive({ t: 'ask', n: lastQuestion })
   }
-  line.begin(place)
+  line.begin(position)
   read().catch((error: Error) => socket.frames.destroy(error))
   for await (const frame of socket.frames as AsyncIterable<StateFrame>) {
     for (const [n] of frame.answers ?? [])

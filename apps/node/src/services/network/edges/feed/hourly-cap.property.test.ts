@@ -9,7 +9,7 @@ import { Replica } from '../../../../edge/replica/replica.ts'
 import { beginRun } from '../../../../state/branches.ts'
 import { idOf, owner, type TestMachine } from '../../../../state/machine-fixture.ts'
 import { machinePool } from '../../../../state/machine-pool-fixture.ts'
-import { placeSchema } from '../link/link-handshake.ts'
+import { positionSchema } from '../link/link-handshake.ts'
 import { Feed } from './feed.ts'
 import { Replicator } from './replicator.ts'
 
@@ -133,7 +133,7 @@ class Site implements Disposable {
       isTextUsedUp: () => this.isTextUsedUp,
     })
     const message = JSON.stringify({ t: 'place', place: this.state.place() })
-    this.#follower.begin(placeSchema.parse(JSON.parse(message)).place)
+    this.#follower.begin(positionSchema.parse(JSON.parse(message)).place)
     return this.#follower
   }
 

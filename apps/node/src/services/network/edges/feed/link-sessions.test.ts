@@ -55,10 +55,10 @@ test('a read-only node replicates only to a site that has nothing newer', () => 
   using core = facility()
   using edge = new TestEdge(core)
   edge.follow(100)
-  const [place, node] = [edge.state.place(), { log: core.machine, directory: core.machine.directory }]
-  expect(isNewerThan(place, node)).toBe(false)
+  const [position, node] = [edge.state.place(), { log: core.machine, directory: core.machine.directory }]
+  expect(isNewerThan(position, node)).toBe(false)
   core.control('person.suspend', { id: idOf('p', 2) })
-  expect(isNewerThan(place, node)).toBe(true)
+  expect(isNewerThan(position, node)).toBe(true)
   // A site's index lags behind its entries while it waits for receipts.
-  expect(isNewerThan({ ...place, heads: [[1, 99]] }, node)).toBe(false)
+  expect(isNewerThan({ ...position, heads: [[1, 99]] }, node)).toBe(false)
 })

@@ -1,6 +1,6 @@
-import { type Place, unrecordedMark } from '../../../../edge/link/protocol.ts'
+import { type ReplicaPosition, unrecordedMark } from '../../../../edge/link/protocol.ts'
 import { columnsOf } from '../../../../edge/link/replicated-tables.ts'
-import { wasShownOn } from '../../../../state/apply/places.ts'
+import { wasShownOn } from '../../../../state/apply/session-locations.ts'
 import type { Directory, SessionRecord } from '../../../../state/directory.ts'
 
 /** The sessions that 1 link replicates. */
@@ -14,7 +14,7 @@ export class LinkSessions {
   }
 
   /** The token hash proves a session's use, as in a `show` frame. */
-  begin({ unrecorded = [] }: Place, { edges, sessionsByHash }: Directory): void {
+  begin({ unrecorded = [] }: ReplicaPosition, { edges, sessionsByHash }: Directory): void {
     if (!edges.get(this.#edgeId)?.isGateway) return
     for (const { id } of unrecorded.flatMap((hash) => sessionsByHash.get(hash) ?? [])) this.unrecorded.add(id)
   }

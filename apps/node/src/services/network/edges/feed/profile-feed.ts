@@ -1,4 +1,4 @@
-import type { Place, WireRecord } from '../../../../edge/link/protocol.ts'
+import type { ReplicaPosition, WireRecord } from '../../../../edge/link/protocol.ts'
 import type { Change, Feed } from './feed.ts'
 
 /**
@@ -17,7 +17,7 @@ export class ProfileFeed {
    * The changes that are due when the link opens, in addition to the feed's.
    * @param isKnown false: the edge node replaces all its records, but keeps its images
    */
-  begin({ profiles, index }: Place, isKnown: boolean): Change[] {
+  begin({ profiles, index }: ReplicaPosition, isKnown: boolean): Change[] {
     const feed = this.#feed
     if (profiles === undefined) return []
     for (const id of profiles.missingPictures) this.#pictures.add(id)

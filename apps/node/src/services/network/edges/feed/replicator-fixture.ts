@@ -1,5 +1,5 @@
 import { lineClasses } from '@holdfast/api/contract/edges'
-import type { Place, StateFrame } from '../../../../edge/link/protocol.ts'
+import type { ReplicaPosition, StateFrame } from '../../../../edge/link/protocol.ts'
 import { Replica } from '../../../../edge/replica/replica.ts'
 import type { Effect } from '../../../../state/effects.ts'
 import { idOf, TestMachine } from '../../../../state/machine-fixture.ts'
@@ -59,7 +59,7 @@ export class TestEdge implements Disposable {
         version,
         isTextUsedUp: () => false,
       })
-      this.#follower.begin(JSON.parse(JSON.stringify(this.state.place())) as Place)
+      this.#follower.begin(JSON.parse(JSON.stringify(this.state.place())) as ReplicaPosition)
     }
     // Home's node hears of each commit; here the follower looks at all channels.
     for (const { no } of machine.directory.channels.values()) this.#follower.written(no, true)

@@ -411,8 +411,8 @@ test('regression: an edge that claims to have other channels, or older days, lea
   })
   using edge = new TestEdge(core)
   const heads = [...core.machine.directory.channelsByNo.keys()].map((no): [number, number] => [no, 1])
-  const place = { ...edge.state.place(), heads }
-  edge.state.place = () => place
+  const position = { ...edge.state.place(), heads }
+  edge.state.place = () => position
   edge.follow(100)
   const learned = String(rows(edge.machine, 'SELECT name FROM channel UNION SELECT body FROM message'))
   expect(learned).toContain('of late')

@@ -1,5 +1,11 @@
 import type { LineClass } from '@holdfast/api/contract/edges'
-import type { Answer, Place, StateFrame, WireEntries, WireRecord } from '../../../../edge/link/protocol.ts'
+import type {
+  Answer,
+  ReplicaPosition,
+  StateFrame,
+  WireEntries,
+  WireRecord,
+} from '../../../../edge/link/protocol.ts'
 import { replicated } from '../../../../edge/link/replicated-tables.ts'
 import type { Log } from '../../../../log/log.ts'
 import type { Clock } from '../../../../platform/clock.ts'
@@ -107,23 +113,23 @@ export class Replicator {
   }
 
   /** The edge says what it has. */
-  begin(place: Place): void {
+  begin(position: ReplicaPosition): void {
     const { feed, log, directory, edgeId, version, clock } = this.#o
     const isKnown =
-      place.version === version &&
-      place.copiedFor === place.edgeVersion &&
-      place.index <= log.index &&
-      feed.knowsSince(place.branch, place.index)
-    const since = isKnown ? place.index : -1
+      position.version === version &&
+      position.copiedFor === position.edgeVersion &&
+      position.index <= log.index &&
+      feed.knowsSince(position.branch, position.index)
+    const since = isKnown ? position.index : -1
     this.#until = log.index
     this.#members.checkpoint()
-    const isNew = place.index === 0 && place.heads.length === 0
-    this.#looked = { at: clock.now(), before: isNew ? clock.now() : (place.at ?? 0) }
+    const isNew = position.index === 0 && position.heads.length === 0
+    this.#looked = { at: clock.now(), before: isNew ? clock.now() : (position.at ?? 0) }
     this.#since = Math.max(0, since)
     this.#due = isKnown ? feed.due(since, log.index) : feed.everything()
     this.#receiptsAfter = { index: since + 1, row: 0 }
     const due = new Set(this.#due.map(({ id }) => id))
-    this.sessions.begin(place, directory)
+    this.sessions.begin(position, directory)
     for (const session of directory.sessions.values()) {
       if (!this.sessions.has(session)) continue
       this.#people.add(session.personId)
@@ -138,13 +144,16 @@ export class Replicator {
     }
     if (!isKnown)
       for (const personId of this.#people) this.#due.push(...feed.recordsOf('siteUsers', personId))
-    this.#first = { ...(!isKnown && { all: version, copiedFor: place.edgeVersion }), ...this.#pastOf(place) }
+    this.#first = {
+      ...(!isKnown && { all: version, copiedFor: position.edgeVersion }),
+      ...this.#pastOf(position),
+    }
     if (!isKnown)
       for (const channel of directory.channels.values()) if (this.has(channel.no)) this.#copyAlarms(channel)
-    this.#due.push(...this.#rescoped(), ...this.#profiles.begin(place, isKnown))
+    this.#due.push(...this.#rescoped(), ...this.#profiles.begin(position, isKnown))
     // An edit that is still to come brings the text.
-    this.firstHeads = new Map(place.heads)
-    for (const key of place.stale ?? [])
+    this.firstHeads = new Map(position.heads)
+    for (const key of position.stale ?? [])
       if (feed.revisionOf(key) <= (this.firstHeads.get(channelNoOf(key)) ?? 0))
         this.#again.push(`${key}-${key}`)
   }
@@ -437,9 +446,9 @@ export class Replicator {
   }
 
   /** The branches that the edge lacks, and what it has that is no more. What it claims to have gives it no right to anything. */
-  #pastOf(place: Place): Pick<StateFrame, 'branches' | 'back' | 'edgeNo' | 'records'> {
+  #pastOf(position: ReplicaPosition): Pick<StateFrame, 'branches' | 'back' | 'edgeNo' | 'records'> {
     const { feed, directory } = this.#o
-    const { branch, heads, newest, left } = place
+    const { branch, heads, newest, left } = position
     const shared = feed.sharedWith(branch)
     const back: [number, number][] = []
     const records: WireRecord[] = []

@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest'
 import type { WireRecord } from '../../../../edge/link/protocol.ts'
 import { systemActor } from '../../../../state/commands.ts'
 import { idOf, TestMachine } from '../../../../state/machine-fixture.ts'
-import { placeSchema } from '../link/link-handshake.ts'
+import { positionSchema } from '../link/link-handshake.ts'
 import { edgeId, inviteEdge, TestEdge } from './replicator-fixture.ts'
 
 const values = [idOf('p', 2), 'm1', idOf('c', 1), '**Pump 3**', 0, 1, 'far', null, 'markdown', '{"t":"send"}']
@@ -29,10 +29,10 @@ test('regression: an undelivered message has its format and operation at the edg
 test('an edge node receives 1 full copy after its update', () => {
   using core = facility()
   using edge = new TestEdge(core)
-  const place = edge.state.place.bind(edge.state)
+  const position = edge.state.place.bind(edge.state)
   const store = vi.spyOn(edge.state, 'store')
   const connect = (edgeVersion: string) => {
-    edge.state.place = () => placeSchema.parse({ t: 'place', place: { ...place(), edgeVersion } }).place
+    edge.state.place = () => positionSchema.parse({ t: 'place', place: { ...position(), edgeVersion } }).place
     store.mockClear()
     edge.cut()
     edge.follow(100)

@@ -79,9 +79,12 @@ function startCore(failure?: HoldfastError, isGateway = false) {
       yield { t: 'show', n: 0, tokenHash: '', proof: null, nonce: '' }
       yield { t: 'say', said: commands.map((command, i) => [i + 1, command, writtenAt, null, writer]) }
     }
-    const place = { index: 0, version: '', branch: '', heads: [] }
+    const position = { index: 0, version: '', branch: '', heads: [] }
     const answers: Answer[] = []
-    for await (const frame of carry({ line, socket }, { place, edgeFrames: edgeFrames(), index: 0 })) {
+    for await (const frame of carry(
+      { line, socket },
+      { place: position, edgeFrames: edgeFrames(), index: 0 },
+    )) {
       answers.push(...(frame.answers ?? []).filter(([n]) => n > 0))
       if (answers.length === commands.length) break
     }

@@ -11,7 +11,13 @@ import type { LinkStreams } from '../../../../edge/link/link-streams.ts'
 import type { LinkUsage } from '../../../../edge/link/link-usage.ts'
 import { type LineSocket, PacedLink } from '../../../../edge/link/paced-link.ts'
 import { type PagerLink, pagerRequestSchema } from '../../../../edge/link/pager-requests.ts'
-import type { Answer, CoreFrame, EdgeFrame, Place, TellOptions } from '../../../../edge/link/protocol.ts'
+import type {
+  Answer,
+  CoreFrame,
+  EdgeFrame,
+  ReplicaPosition,
+  TellOptions,
+} from '../../../../edge/link/protocol.ts'
 import { TellQueue } from '../../../../edge/link/tell-queue.ts'
 import type { Log } from '../../../../log/log.ts'
 import type { Clock } from '../../../../platform/clock.ts'
@@ -93,17 +99,17 @@ export class EdgeLink {
     })
   }
 
-  begin(place: Place): void {
-    this.follower.begin(place)
+  begin(position: ReplicaPosition): void {
+    this.follower.begin(position)
     this.wake()
   }
 
   /** @param place null: the site's state is at least as new as this node's */
-  beginReadOnly(place: Place | null): void {
+  beginReadOnly(position: ReplicaPosition | null): void {
     this.#isReadOnly = true
-    this.#replicates = place !== null
-    if (place === null) this.#recordsIndex = this.#o.log.index
-    else this.begin(place)
+    this.#replicates = position !== null
+    if (position === null) this.#recordsIndex = this.#o.log.index
+    else this.begin(position)
   }
 
   /** On a read-only link. A pager that fails to authenticate gets no alarms. */

@@ -52,7 +52,7 @@ import {
   LinkHandshake,
   notKnown,
   notOurs,
-  placeSchema,
+  positionSchema,
   type Wire,
 } from './link-handshake.ts'
 import { leaveReadOnly, watchLink } from './link-watch.ts'
@@ -213,7 +213,7 @@ export class EdgeLinks implements Part {
    */
   async *carried(edgeId: string, frames: AsyncGenerator<unknown>): AsyncGenerator<StateFrame> {
     const first: unknown = (await frames.next()).value
-    const { place } = placeSchema.parse(first)
+    const { place: position } = positionSchema.parse(first)
     await this.#catchUp()
     const edge = this.#o.directory.edges.get(edgeId)
     async function* edgeFrames(): AsyncGenerator<EdgeFrame> {
@@ -238,7 +238,7 @@ export class EdgeLinks implements Part {
     const key = `courier ${edge.id}`
     this.#links.set(key, { line, socket })
     try {
-      yield* carry({ line, socket }, { place, edgeFrames: edgeFrames(), index: this.#o.log.index })
+      yield* carry({ line, socket }, { place: position, edgeFrames: edgeFrames(), index: this.#o.log.index })
     } finally {
       this.#links.delete(key)
       socket.terminate()
@@ -252,13 +252,13 @@ export class EdgeLinks implements Part {
     await this.#o.log.readIndex()
   }
 
-  async #follow({ socket, edge, version, remote, wire, place }: AuthenticatedLink): Promise<void> {
+  async #follow({ socket, edge, version, remote, wire, place: position }: AuthenticatedLink): Promise<void> {
     const { directory, log, logger, clock, alerts, folder, presence, typing, topology } = this.#o
     const isSite = !edge.isRelay && !edge.isGateway
-    const isReadOnly = isSite && this.#o.isReadOnlyMember() && this.#feed.sharedWith(place.branch) === null
+    const isReadOnly = isSite && this.#o.isReadOnlyMember() && this.#feed.sharedWith(position.branch) === null
     // Relays and gateways serve reads from a read-only node too.
     if (isSite && !isReadOnly) await this.#catchUp()
-    else if (!isSite && place.index > log.index) await log.readIndex()
+    else if (!isSite && position.index > log.index) await log.readIndex()
     if (socket.readyState !== socket.OPEN) return
     // It may have been removed since it showed its key: a removal finds only the lines that are open.
     if (!directory.edges.has(edge.id)) throw notKnown()
@@ -281,7 +281,7 @@ export class EdgeLinks implements Part {
       this.#links.get(key)?.socket.terminate()
       this.#links.set(key, { line, socket })
       socket.once('close', () => this.#links.get(key)?.socket === socket && this.#links.delete(key))
-      return serveReadOnly(this.#o, { socket, line, place, forwardsPages })
+      return serveReadOnly(this.#o, { socket, line, place: position, forwardsPages })
     }
     const older = this.#links.get(edge.id)
     this.#links.set(edge.id, { line, socket })
@@ -318,8 +318,8 @@ export class EdgeLinks implements Part {
       topology.unfollow(edge.id)
       if (directory.edges.has(edge.id)) void met(false)
     })
-    logger.info({ edge: edge.name, remote, index: place.index }, 'edge node connected')
-    line.begin(place)
+    logger.info({ edge: edge.name, remote, index: position.index }, 'edge node connected')
+    line.begin(position)
     for (const id of line.follower.sessions.unrecorded) this.#unrecorded.add(edge.id, id)
     this.#o.edgeCalls.attach(edge.id, { line, socket })
     const sendPresence = () => presence.follow(edge.id, (payload) => line.tell(presenceKind, payload))

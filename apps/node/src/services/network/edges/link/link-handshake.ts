@@ -9,7 +9,7 @@ import {
   edgePath,
   maxUnrecorded,
   mostStale,
-  type Place,
+  type ReplicaPosition,
 } from '../../../../edge/link/protocol.ts'
 import { nodeBehind } from '../../../../log/read-barrier.ts'
 import type { Clock } from '../../../../platform/clock.ts'
@@ -39,7 +39,7 @@ const followSchema = z.object({
   version: z.string().max(40),
   proof: z.string().max(4096),
 })
-export const placeSchema = z.object({
+export const positionSchema = z.object({
   t: z.literal('place'),
   place: z.object({
     index: z.int().min(0),
@@ -73,7 +73,7 @@ export interface AuthenticatedLink {
   edge: EdgeRecord
   version: string
   remote: string
-  place: Place
+  place: ReplicaPosition
 }
 
 export interface LinkHandshakeOptions {
@@ -150,8 +150,8 @@ export class LinkHandshake {
     if (versionGuard.check(edge.id, { name: edge.name, version: first.version }) !== null) return null
     takeUpTo(socket, messageBytes)
     allowPings(socket)
-    const { place } = placeSchema.parse(await answerTo(socket, { t: 'known' }))
-    return { socket, edge, version: first.version, remote, place }
+    const { place: position } = positionSchema.parse(await answerTo(socket, { t: 'known' }))
+    return { socket, edge, version: first.version, remote, place: position }
   }
 
   /** Counts a line that has not shown whose it is, until what is returned is called; null: there are too many. */

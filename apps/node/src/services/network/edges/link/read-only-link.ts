@@ -1,7 +1,7 @@
 /** The link between a site and a cluster member that cannot write; see "Without a quorum" in ../DESIGN.md. */
 
 import type { WebSocket } from 'ws'
-import type { CoreFrame, Place } from '../../../../edge/link/protocol.ts'
+import type { CoreFrame, ReplicaPosition } from '../../../../edge/link/protocol.ts'
 import type { Log } from '../../../../log/log.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import { linkBoundary } from '../../../../platform/error-boundary.ts'
@@ -21,23 +21,26 @@ interface Core {
 }
 
 /** Whether this node's state is newer than a site's on the same timeline. Replicating an older one would roll the site back. */
-export const isNewerThan = (place: Place, { log, directory }: Pick<Core, 'log' | 'directory'>): boolean =>
-  place.index < log.index &&
-  place.heads.every(([no, head]) => head <= (directory.channelsByNo.get(no)?.head ?? -1))
+export const isNewerThan = (
+  position: ReplicaPosition,
+  { log, directory }: Pick<Core, 'log' | 'directory'>,
+): boolean =>
+  position.index < log.index &&
+  position.heads.every(([no, head]) => head <= (directory.channelsByNo.get(no)?.head ?? -1))
 
 export function serveReadOnly(
   core: Core,
   {
     socket,
     line,
-    place,
+    place: position,
     forwardsPages,
-  }: { socket: WebSocket; line: EdgeLink; place: Place; forwardsPages: boolean },
+  }: { socket: WebSocket; line: EdgeLink; place: ReplicaPosition; forwardsPages: boolean },
 ): void {
-  const replicates = isNewerThan(place, core)
+  const replicates = isNewerThan(position, core)
   const { index } = core.log
   socket.send(JSON.stringify({ t: 'read-only', forwardsPages } satisfies CoreFrame))
-  line.beginReadOnly(replicates ? place : null)
+  line.beginReadOnly(replicates ? position : null)
   watchLink(socket, core.clock)
   const boundary = linkBoundary(core.logger, socket, { transport: 'edge link' })
   socket.on(

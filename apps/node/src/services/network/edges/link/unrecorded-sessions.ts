@@ -1,6 +1,6 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { Proposer } from '../../../../log/proposer.ts'
-import { wasShownOn } from '../../../../state/apply/places.ts'
+import { wasShownOn } from '../../../../state/apply/session-locations.ts'
 import { systemActor } from '../../../../state/commands.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { isForNow } from '../inbound/forwarded-writes.ts'

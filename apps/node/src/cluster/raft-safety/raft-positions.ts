@@ -19,10 +19,10 @@ const key = 'cluster.raft'
 /** The number of members tracked. Those that reported most recently are kept. */
 const keptMembers = 16
 
-export const placeSchema = z.object({ memberId: z.string().max(40), index: z.int().min(0) })
+export const positionSchema = z.object({ memberId: z.string().max(40), index: z.int().min(0) })
 
 /** Adds the last entry that the member had applied, and the time of its report in ms since 1970. */
-const rememberedSchema = placeSchema.extend({ entry: z.int().min(0), at: z.number() })
+const rememberedSchema = positionSchema.extend({ entry: z.int().min(0), at: z.number() })
 type Remembered = z.output<typeof rememberedSchema>
 
 const noteSchema = z.object({
@@ -37,7 +37,7 @@ type Note = z.output<typeof noteSchema>
 
 const nothing: Note = { places: {}, loss: null, stateless: false }
 
-export class RaftPlaces {
+export class RaftPositions {
   readonly #db: Database.Database
   readonly #values: NodeValues
   #note: Note
@@ -69,11 +69,11 @@ export class RaftPlaces {
     const known = this.of(nodeId)
     if (known?.memberId === memberId && known.index >= raftIndex) return
     const others = Object.entries(this.#note.places).filter(([id]) => id !== nodeId)
-    const places = Object.fromEntries([
+    const positions = Object.fromEntries([
       ...others.slice(1 - keptMembers),
       [nodeId, { memberId, index: raftIndex, entry, at }],
     ])
-    this.#note = { ...this.#note, places }
+    this.#note = { ...this.#note, places: positions }
     this.#isWritten = false
   }
 
@@ -101,8 +101,8 @@ export class RaftPlaces {
    * because they may refer to entries that the cluster has discarded.
    */
   begin(nodeId: string, memberId: string): void {
-    const places = { [nodeId]: { memberId, index: 0, entry: 0, at: 0 } }
-    this.#note = { places, loss: null, stateless: true }
+    const positions = { [nodeId]: { memberId, index: 0, entry: 0, at: 0 } }
+    this.#note = { places: positions, loss: null, stateless: true }
     this.#write()
   }
 
@@ -126,7 +126,7 @@ export class RaftPlaces {
 }
 
 /** Determines how the log engine adopts this node's existing state at startup. */
-export function adoptsOf(membership: Membership, { stateless }: RaftPlaces): EtcdLogOptions['adopts'] {
+export function adoptsOf(membership: Membership, { stateless }: RaftPositions): EtcdLogOptions['adopts'] {
   if (stateless) return 'nothing'
   if (membership.forceNew) return 'renamed'
   return membership.initialState === 'new' ? 'founder' : 'member'

@@ -1,7 +1,7 @@
 import { migrate, nodeMigrations } from '@holdfast/db'
 import Database from 'better-sqlite3'
 import { expect, test } from 'vitest'
-import { RaftPlaces } from './raft-places.ts'
+import { RaftPositions } from './raft-positions.ts'
 
 const clock = { now: () => 5 }
 const report = (nodeId: string, memberId: string, raftIndex: number) => ({
@@ -15,14 +15,14 @@ const report = (nodeId: string, memberId: string, raftIndex: number) => ({
 test('the furthest place of each member is remembered over restarts, and that of a new id begins again', () => {
   const db = new Database(':memory:')
   migrate(db, nodeMigrations)
-  const places = new RaftPlaces(db, clock)
-  places.hear(report('n_1', '11', 40))
-  places.hear(report('n_1', '11', 39))
-  places.hear(report('n_2', '', 50))
-  places.hear(report('n_3', '13', 0))
-  places.keep()
+  const positions = new RaftPositions(db, clock)
+  positions.hear(report('n_1', '11', 40))
+  positions.hear(report('n_1', '11', 39))
+  positions.hear(report('n_2', '', 50))
+  positions.hear(report('n_3', '13', 0))
+  positions.keep()
   expect(db.pragma('synchronous', { simple: true })).toBe(2)
-  const again = new RaftPlaces(db, clock)
+  const again = new RaftPositions(db, clock)
   expect(again.of('n_1')).toEqual({ memberId: '11', index: 40, entry: 80, at: 7 })
   expect([again.of('n_2'), again.of('n_3')]).toEqual([null, null])
   again.hear(report('n_1', '12', 3))
@@ -32,15 +32,15 @@ test('the furthest place of each member is remembered over restarts, and that of
 test('a loss lasts until the node has a new id, and then it needs a state', () => {
   const db = new Database(':memory:')
   migrate(db, nodeMigrations)
-  new RaftPlaces(db, clock).lost('its Raft log is gone')
-  expect(new RaftPlaces(db, clock).loss).toBe('its Raft log is gone')
-  new RaftPlaces(db, clock).begin('n_1', '21')
-  const begun = new RaftPlaces(db, clock)
+  new RaftPositions(db, clock).lost('its Raft log is gone')
+  expect(new RaftPositions(db, clock).loss).toBe('its Raft log is gone')
+  new RaftPositions(db, clock).begin('n_1', '21')
+  const begun = new RaftPositions(db, clock)
   expect([begun.loss, begun.stateless, begun.of('n_1')]).toEqual([
     null,
     true,
     { memberId: '21', index: 0, entry: 0, at: 0 },
   ])
   begun.hasState()
-  expect(new RaftPlaces(db, clock).stateless).toBe(false)
+  expect(new RaftPositions(db, clock).stateless).toBe(false)
 })

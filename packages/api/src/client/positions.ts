@@ -18,7 +18,7 @@ export interface OtherBranch {
 export type BranchOf = Pick<ReadyFrame, 'branch' | 'channels' | 'whole'>
 
 /** Where the application begins in each channel, and on which branch of the past it is. */
-export class Places {
+export class Positions {
   readonly #begin: ClientOptions['begin']
   #since: Readonly<Record<string, number>>
   #branch: string | null
