@@ -35,7 +35,7 @@ export class Browser implements FrameListener, Disposable {
   readonly #alarms = new Set<string>()
   readonly #unacknowledged = new Map<unknown, ClientFrame>()
   #socket: TLSSocket | null = null
-  #branch: string | undefined
+  #timeline: string | undefined
   #isAway: boolean
   #heardAt = Number.POSITIVE_INFINITY
   #isHidden = false
@@ -178,7 +178,7 @@ export class Browser implements FrameListener, Disposable {
           client: `holdfast-browser/${version}`,
           previews: true,
           memberChanges: false,
-          branch: this.#branch,
+          branch: this.#timeline,
         })
         break
       case 'ready':
@@ -223,8 +223,8 @@ export class Browser implements FrameListener, Disposable {
     setTimeout(() => this.send(operation), waitMs)
   }
 
-  #sync({ channels, branch }: Extract<ServerFrame, { t: 'ready' }>): void {
-    this.#branch = branch
+  #sync({ channels, branch: timeline }: Extract<ServerFrame, { t: 'ready' }>): void {
+    this.#timeline = timeline
     const since: Record<string, number> = {}
     for (const { id, head } of channels) {
       const cursor = this.#cursors.get(id) ?? new Cursor(head)

@@ -6,7 +6,6 @@ import {
   expireTyping,
   initialState,
   type LiveState,
-  onBranch,
   onChannel,
   onChannels,
   onEntry,
@@ -14,6 +13,7 @@ import {
   onOwnRead,
   onPending,
   onReceipts,
+  onTimeline,
   onTyping,
   setConversation,
   typingMs,
@@ -51,14 +51,14 @@ const unread = (state: LiveState) => state.channels.get(id)?.unread
 test('after a restore the node is believed, also where it has less than this page had', () => {
   const before = setConversation(onEntry(ready(), entry(5, 'ana')), id, emptyConversation)
   const after = onChannels(
-    onBranch(before, [{ channel: id, from: 3, to: 4 }]),
+    onTimeline(before, [{ channel: id, from: 3, to: 4 }]),
     { id: 'me', name: 'me', displayName: 'Me', role: 'member' },
     [channel({ head: 2, read: 1, unread: 1 })],
   )
   expect(after.channels.get(id)).toMatchObject({ head: 2, read: 1, unread: 1 })
   expect(after.conversations.size).toBe(0)
   expect(after.lost).toEqual([{ channel: id, from: 3, to: 4 }])
-  expect(onBranch(before, [])).toBe(before)
+  expect(onTimeline(before, [])).toBe(before)
 })
 
 test('a message of somebody else is unread until it is read, my own never is', () => {

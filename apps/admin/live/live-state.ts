@@ -282,7 +282,7 @@ export function onReceipts(state: LiveState, frame: ReceiptsFrame): LiveState {
 }
 
 /** The node was set back: what is held here may be no more, and is loaded again. */
-export function onBranch(state: LiveState, undone: readonly Gap[]): LiveState {
+export function onTimeline(state: LiveState, undone: readonly Gap[]): LiveState {
   // It mostly has only restarted.
   if (undone.length === 0) return state
   const lost = [...state.lost, ...undone]

@@ -36,7 +36,6 @@ import {
   initialState,
   type Link,
   type LiveState,
-  onBranch,
   onChannel,
   onChannels,
   onCoreLink,
@@ -44,6 +43,7 @@ import {
   onLink,
   onPending,
   onReceipts,
+  onTimeline,
   onTyping,
   setConversation,
   type WaitingMessage,
@@ -147,7 +147,7 @@ export class Messaging {
       client.on('gap', ({ channel }) => this.#update((state) => dropConversation(state, channel))),
       client.on('branch', ({ undone }) => {
         if (undone.length > 0) for (const reads of [this.reading, this.readAll]) reads.reset()
-        this.#update((state) => onBranch(state, undone))
+        this.#update((state) => onTimeline(state, undone))
       }),
       client.on('pending', (entry) => this.#update((state) => onPending(state, entry))),
       client.on('notice', ({ level, code, message, text, home: coreLink }) => {

@@ -89,14 +89,14 @@ export class RawClient {
 
   async authenticate(
     token: string,
-    { proof, branch, probes }: { proof?: string; branch?: string; probes?: true } = {},
+    { proof, branch: timeline, probes }: { proof?: string; branch?: string; probes?: true } = {},
   ): Promise<FrameOf<'ready'>> {
     await this.next('hello')
     this.send({
       t: 'auth',
       token,
       ...(proof && { proof }),
-      ...(branch && { branch }),
+      ...(timeline && { branch: timeline }),
       ...(probes && { probes }),
     })
     return this.next('ready')

@@ -97,7 +97,7 @@ export class ClusterNode {
   private readonly unapplied: UnappliedEntries
   readonly generations: LaterGeneration
   /** Call this with the timeline that a client presents, which may prove that the cluster was recovered without this node. */
-  shownBranch: (branch: string) => void = () => {}
+  shownTimeline: (timeline: string) => void = () => {}
   private row: OwnRow | null = null
   private duties: LeaderTasks | null = null
   private core: Authority | null = null
@@ -330,7 +330,7 @@ export class ClusterNode {
       logger,
       hasState: (nodeId) => this.hasState(nodeId),
     })
-    this.shownBranch = hearProofs(this, core)
+    this.shownTimeline = hearProofs(this, core)
     this.links.start()
     this.setPeers()
     this.generations.look()

@@ -25,7 +25,7 @@ export function standingOf(cluster: ClusterNode): Standing {
     leader: () => cluster.leader()?.id ?? null,
     voters: () => cluster.voterCount,
     confirmations: () => confirmationsOf(cluster),
-    shown: (branch) => cluster.shownBranch(branch),
+    shown: (timeline) => cluster.shownTimeline(timeline),
     peers: cluster.links,
     remoteCore: null,
   }

@@ -44,7 +44,7 @@ export interface Standing {
   /** How fast the etcd of each member answers and writes, this one included; none on a single node. */
   confirmations(): Pace['members']
   /** A client names the branch of its places, which may prove that the cluster was recovered without this node. */
-  shown(branch: string): void
+  shown(timeline: string): void
   /** What is told to the other nodes, and heard of them; null on a single node. */
   readonly peers: Pick<PeerLinks, 'send' | 'sendTo' | 'on' | 'onStale' | 'onGone'> | null
   /** What decides for this node, which has no vote; null: it decides itself. */

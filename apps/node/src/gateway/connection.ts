@@ -58,7 +58,7 @@ export class Connection {
   /** Number of the edge node through which it comes. */
   edge: number | undefined
   /** On which branch of the past the client keeps its places. */
-  branch = ''
+  timeline = ''
   away = false
   /** Only of a client that reports whether it can sound. */
   probe: SoundProbe | null = null

@@ -96,7 +96,7 @@ export class Gateway implements Part {
     this.presenceFeed = new PresenceFeed({ ...options, pace: this.pace })
     const audience = { ...options, fanOut: this.fanOut, replies: this.replies }
     this.committed = {
-      branch: () => this.otherBranch(),
+      branch: () => this.otherTimeline(),
       // Before the entries, like every other change that can end a session.
       setting: (keys) => {
         if (keys.includes('policy')) this.revalidate()
@@ -200,16 +200,16 @@ export class Gateway implements Part {
    * Another branch, as at an edge node when home has restarted. Clients go on, if all that they can have is on it. Otherwise they come back
    * at once, and learn what both have in common.
    */
-  private otherBranch(): void {
+  private otherTimeline(): void {
     const { channelViews } = this.options
-    const branch = channelViews.branch()
-    const others = [...this.connections].filter((each) => each.personNo !== 0 && each.branch !== branch)
-    const isWhole = others.length > 0 && others.every((each) => channelViews.keeps(each.branch))
+    const timeline = channelViews.timeline()
+    const others = [...this.connections].filter((each) => each.personNo !== 0 && each.timeline !== timeline)
+    const isWhole = others.length > 0 && others.every((each) => channelViews.keeps(each.timeline))
     if (!isWhole) this.fanOut.forget()
     for (const connection of others)
       if (isWhole) {
-        connection.branch = branch
-        connection.send({ t: 'branch', branch })
+        connection.timeline = timeline
+        connection.send({ t: 'branch', branch: timeline })
       } else this.close(connection, closeCodes.shuttingDown, 'the timeline changed')
   }
 

@@ -83,7 +83,7 @@ export class SessionFrames {
       connection.isOffline = caller.accountRole !== undefined
       connection.edge = directory.edgeOf(connection.meta.remote)?.no
       connection.listens = listens(person)
-      connection.branch = this.o.channelViews.branch()
+      connection.timeline = this.o.channelViews.timeline()
       connection.groups = this.o.directory.groupIdsOf(person.id)
       const { remoteCore } = gateway
       const nodes = gateway.nodesFor(connection.meta.host)
@@ -103,7 +103,7 @@ export class SessionFrames {
           : [],
         at: clock.now(),
         quorum: gateway.readOnly === null,
-        branch: connection.branch,
+        branch: connection.timeline,
         ...(frame.branch !== undefined && this.o.channelViews.keeps(frame.branch) && { whole: true }),
         ...(nodes.length > 0 && { nodes }),
         ...(remoteCore !== null && { home: coreLinkState(remoteCore.state) }),

@@ -9,7 +9,7 @@ export interface WriterData {
   synchronous: 'FULL' | 'NORMAL'
   /** Whose batches' outcomes are told; others' are settled elsewhere. */
   nodeId: string
-  /** Only of a node that writes alone: what no other run of any node has (state/branches.ts). */
+  /** Only of a node that writes alone: what no other run of any node has (state/timelines.ts). */
   run?: string
 }
 

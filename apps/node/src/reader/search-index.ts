@@ -1,8 +1,8 @@
 import { kindsWith } from '@holdfast/api/contract/operations'
 import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
-import { currentBranch, sharedWith } from '../state/branches.ts'
 import { channelNoOf, messageKey, seqOf } from '../state/keys.ts'
+import { currentTimeline, sharedWith } from '../state/timelines.ts'
 import { IndexPurge } from './index-purge.ts'
 import { type EntryRow, entryColumns } from './pages.ts'
 import type { SearchAnswer, SearchQuestion } from './protocol.ts'
@@ -83,7 +83,7 @@ export class SearchIndex {
 
   /** Indexes up to chunkEntries entries, of these channels or all; false when there was nothing to do. */
   step(channels: ReadonlySet<number> | null = null): boolean {
-    this.followBranch()
+    this.followTimeline()
     if (this.followErasures()) return true
     const positions = this.behind(channels)
     if (positions.length === 0) {
@@ -130,10 +130,10 @@ export class SearchIndex {
   }
 
   /** The state of an edge node goes back with that of its home, and gets other entries at the same places. */
-  private followBranch(): void {
+  private followTimeline(): void {
     const { cluster, index } = this
     const known = index.prepare('SELECT id FROM branch').pluck().get() as string | undefined
-    const current = currentBranch(cluster)
+    const current = currentTimeline(cluster)
     if (known === current) return
     const shared = sharedWith(cluster, known ?? current)
     const positions = index.prepare('SELECT channelNo, seq FROM position').raw().all() as [number, number][]

@@ -10,7 +10,6 @@ import { applyOperation } from './apply/operations.ts'
 import { applySeen } from './apply/presence.ts'
 import { SourceGuard } from './apply/source-guard.ts'
 import { Applying, type Handlers } from './applying.ts'
-import { beginBranch, beginRun, setWhole } from './branches.ts'
 import { noteChanges } from './changes.ts'
 import { asCommand } from './command-shape.ts'
 import { type Actor, type Batch, commandTypes, systemActor } from './commands.ts'
@@ -21,6 +20,7 @@ import { handlers } from './handlers.ts'
 import { decodeOperation } from './operations/codec.ts'
 import { admitProposer } from './proposers.ts'
 import { type LogEntry, type LogPosition, Sequencer } from './sequencer.ts'
+import { beginRun, beginTimeline, setWhole } from './timelines.ts'
 
 /** A command's result, or its refusal. Only the code of a refusal enters the state chain. */
 export type Outcome = { value: unknown } | { refused: [code: string, message: string]; text?: NodeText }
@@ -175,7 +175,7 @@ export class StateMachine {
   ): void {
     this.transaction(() => {
       this.sequencer.adopt(generation, revision, versions)
-      if (survivor) beginBranch(this.db, { id: generation, at: this.lastAt })
+      if (survivor) beginTimeline(this.db, { id: generation, at: this.lastAt })
       else setWhole(this.db, false)
     })
   }

@@ -159,7 +159,7 @@ test('a loss that only an absent member can prove is found when it returns: what
   await eventually('two write', async () => (await cluster.view(leader)).writable)
   const shared = acknowledged.length
   const before = await leader.raw()
-  const { branch } = await before.authenticate(cluster.first.owner.token)
+  const { branch: timeline } = await before.authenticate(cluster.first.owner.token)
   before.terminate()
   // Each is an entry of its own: more than the two have written when the leader is back.
   for (let i = 0; i < 100; i += 1) await say(leader, 1)
@@ -189,7 +189,7 @@ test('a loss that only an absent member can prove is found when it returns: what
   // A client that had them goes back to where both are the same, and misses nothing.
   const client = follower.sdk(cluster.first.owner, {
     since: { [channel]: shared + leftOut.length },
-    branch,
+    branch: timeline,
     follow: ({ id }) => id === channel,
   })
   const entries = client.entries()

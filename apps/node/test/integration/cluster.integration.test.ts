@@ -331,7 +331,7 @@ test(
       owner.api.channels.create.mutate({ name: 'more', kind: 'group', members: [] }),
     ).rejects.toMatchObject({ code: 'no-quorum' })
     expect(await bodies(first, channel)).toEqual(['kept'])
-    const { branch } = await (await first.raw()).authenticate(owner.token)
+    const { branch: timeline } = await (await first.raw()).authenticate(owner.token)
     const plan = await owner.api.cluster.recoveryPlan.query()
     expect(plan).toMatchObject({ possible: true, knownLoss: 0 })
     // An owner who signed in long ago shows again who they are, which nobody can store now.
@@ -349,7 +349,7 @@ test(
     // A client that was given more by the lost ones goes back to what is left, and passes over nothing.
     const ahead = first.sdk(owner, {
       since: { [channel]: 3 },
-      ...(branch !== undefined && { branch }),
+      ...(timeline !== undefined && { branch: timeline }),
       follow: ({ id }) => id === channel,
     })
     const told: unknown[] = []

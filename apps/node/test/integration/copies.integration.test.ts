@@ -42,7 +42,7 @@ test('a data folder that is put back: clients miss nothing that is there, and ar
   // An ordinary restart takes nothing back.
   expect(undone).toEqual([])
   reader.close()
-  const { branch } = reader
+  const { branch: timeline } = reader
   const since = reader.positions()
 
   await node.stop()
@@ -51,7 +51,7 @@ test('a data folder that is put back: clients miss nothing that is there, and ar
   await node.startAgain()
   // More than were lost: nothing of the places themselves looks wrong when the reader comes back.
   await send(['four', 'five', 'six', 'seven', 'eight', 'nine'])
-  const again = node.sdk(node.owner, { since, ...(branch !== null && { branch }) })
+  const again = node.sdk(node.owner, { since, ...(timeline !== null && { branch: timeline }) })
   const told: unknown[] = []
   const after: string[] = []
   again.on('branch', (change) => void told.push(...change.undone))

@@ -13,7 +13,7 @@ test('the timeout starts again when the socket opens, so a late handshake is not
     url: 'https://node.test',
     credentials: { openSocket: () => socket },
     timeoutMs: 2000,
-    branch: () => null,
+    timeline: () => null,
     onReady() {},
     onFailed,
   }).start()

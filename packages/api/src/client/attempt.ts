@@ -54,7 +54,7 @@ export interface AttemptOptions {
   credentials: Credentials
   timeoutMs: number
   /** Branch of the places that the client has; null: it has none. */
-  branch(): string | null
+  timeline(): string | null
   onReady(link: Link): void
   onFailed(error: Error): void
 }
@@ -186,8 +186,8 @@ export class Attempt {
     if (credentials.previews) frame.previews = true
     if (credentials.probes) frame.probes = true
     if (credentials.memberChanges === false) frame.memberChanges = false
-    const branch = this.#o.branch()
-    if (branch !== null) frame.branch = branch
+    const timeline = this.#o.timeline()
+    if (timeline !== null) frame.branch = timeline
     if (deviceKey) {
       const htu = clientProofTarget(url)
       frame.proof = await deviceKey.proof({

@@ -179,8 +179,11 @@ test('whatever is restored and whenever, the application ends with what the faci
           server.restore(`${restores}-x`, new Map(channels.map((id, n) => [id, heads[n]!])))
         } else {
           client.close()
-          const { positions: since, branch } = reader
-          client = connected(server, { since: { ...since }, ...(branch === null ? {} : { branch }) })
+          const { positions: since, branch: timeline } = reader
+          client = connected(server, {
+            since: { ...since },
+            ...(timeline === null ? {} : { branch: timeline }),
+          })
           // What it has been given before counts; the new client knows it by its places.
           for (const [id, known] of reader.bodies) known.length = since[id] ?? 0
           reader.follow(client)

@@ -87,7 +87,7 @@ export class Client {
       isOwed: () => this.#inbox.isOwed || outbox.inFlight > 0 || this.#requests.size > 0,
       isStalled: (ms) => this.#outbox.isStalled(ms),
       hasUnstored: () => this.#outbox.size > 0,
-      branch: () => this.branch,
+      timeline: () => this.branch,
     })
     this.#sender = new Sender(outbox, this.#connection, isOpen)
   }
@@ -221,7 +221,7 @@ export class Client {
 
   /** The branch on which `positions` are; null before the first `ready`. */
   get branch(): string | null {
-    return this.#inbox.branch
+    return this.#inbox.timeline
   }
 
   /** Notes that the person has read up to `seq`. Sent soon, together with other marks. */

@@ -66,7 +66,7 @@ export interface ConnectionOwner {
   /** Whether something waits to be stored. */
   hasUnstored(): boolean
   /** As in AttemptOptions. */
-  branch(): string | null
+  timeline(): string | null
 }
 
 export class Connection {
@@ -110,7 +110,7 @@ export class Connection {
       nodes: this.nodes,
       credentials: options,
       timing: this.#timing,
-      branch: () => owner.branch(),
+      timeline: () => owner.timeline(),
       onReady: (link) => (this.#isNoBetter(link) ? this.#decline(link) : this.#adopt(link)),
       onIdle: (waitMs, error) => {
         if (this.#link) this.#stayReadOnly()

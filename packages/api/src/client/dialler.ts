@@ -8,7 +8,7 @@ export interface DiallerOptions {
   credentials: Credentials
   timing: Timing
   /** As in AttemptOptions. */
-  branch(): string | null
+  timeline(): string | null
   onReady(link: Link): void
   /** No attempt is under way, and none can be made before `waitMs` are over. */
   onIdle(waitMs: number, error: Error): void
@@ -92,7 +92,7 @@ export class Dialler {
     const attempt = new Attempt({
       url,
       credentials,
-      branch: this.#o.branch,
+      timeline: this.#o.timeline,
       timeoutMs: Math.min(timing.connectMaxMs, timing.connectMs * growth),
       onReady: (link) => {
         this.#running.delete(url)

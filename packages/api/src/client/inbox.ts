@@ -5,7 +5,7 @@ import type { ClientOptions } from './client-options.ts'
 import type { ReadyFrame } from './connection.ts'
 import { EntryFeed, type Gap } from './entry-feed.ts'
 import type { Outbox } from './outbox.ts'
-import { type BranchOf, Positions } from './positions.ts'
+import { Positions, type TimelineOf } from './positions.ts'
 import type { Receipts } from './receipts.ts'
 import type { Requests } from './requests.ts'
 import { syncFrames } from './sync-frames.ts'
@@ -48,7 +48,7 @@ export class Inbox {
     this.feed = this.#feed
   }
 
-  get branch(): string | null {
+  get timeline(): string | null {
     return this.#positions.branch
   }
 
@@ -103,7 +103,7 @@ export class Inbox {
   }
 
   /** On another branch all positions return to the last entry that both branches share. */
-  goTo(frame: BranchOf): void {
+  goTo(frame: TimelineOf): void {
     const change = this.#positions.take(frame)
     if (!change) return
     const { shared, undone, whole, ...names } = change

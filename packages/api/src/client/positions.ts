@@ -4,7 +4,7 @@ import type { ClientOptions } from './client-options.ts'
 import type { Gap } from './entry-feed.ts'
 
 /** Another branch than before: what it shares with that one, by channel id; nothing where a channel is not named. */
-export interface OtherBranch {
+export interface OtherTimeline {
   branch: string
   previous: string
   /** Nothing was taken back. */
@@ -15,13 +15,13 @@ export interface OtherBranch {
 }
 
 /** What a node says of its branch. */
-export type BranchOf = Pick<ReadyFrame, 'branch' | 'channels' | 'whole'>
+export type TimelineOf = Pick<ReadyFrame, 'branch' | 'channels' | 'whole'>
 
 /** Where the application begins in each channel, and on which branch of the past it is. */
 export class Positions {
   readonly #begin: ClientOptions['begin']
   #since: Readonly<Record<string, number>>
-  #branch: string | null
+  #timeline: string | null
   /** Whether a node has named the channels before, in this run or an earlier one. */
   #hasBegun: boolean
   readonly #started = new Set<string>()
@@ -31,12 +31,12 @@ export class Positions {
   constructor(options: Pick<ClientOptions, 'since' | 'branch' | 'begin'>) {
     this.#begin = options.begin
     this.#since = options.since ?? {}
-    this.#branch = options.branch ?? null
-    this.#hasBegun = this.#branch !== null
+    this.#timeline = options.branch ?? null
+    this.#hasBegun = this.#timeline !== null
   }
 
   get branch(): string | null {
-    return this.#branch
+    return this.#timeline
   }
 
   /** The places that were given for channels which no node has named yet: one that is behind, or an edge node, has only some. */
@@ -67,16 +67,16 @@ export class Positions {
   }
 
   /** Takes the branch from the node. */
-  take({ branch, channels, whole: isWhole }: BranchOf): OtherBranch | null {
-    const previous = this.#branch
-    if (branch === undefined || branch === previous) return null
-    this.#branch = branch
+  take({ branch: timeline, channels, whole: isWhole }: TimelineOf): OtherTimeline | null {
+    const previous = this.#timeline
+    if (timeline === undefined || timeline === previous) return null
+    this.#timeline = timeline
     if (previous === null) return null
     const shared = new Map(channels.map(({ id, shared: upTo = 0 }) => [id, upTo]))
     const whole = isWhole === true
     const undone: Gap[] = []
     if (!whole) this.past += 1
-    if (whole) return { branch, previous, whole, shared, undone }
+    if (whole) return { branch: timeline, previous, whole, shared, undone }
     const since: Record<string, number> = {}
     for (const [channel, to] of Object.entries(this.#since)) {
       const upTo = shared.get(channel) ?? 0
@@ -84,6 +84,6 @@ export class Positions {
       since[channel] = Math.min(to, upTo)
     }
     this.#since = since
-    return { branch, previous, whole, shared, undone }
+    return { branch: timeline, previous, whole, shared, undone }
   }
 }

@@ -109,7 +109,7 @@ export class TestServer implements AsyncDisposable {
   readonly #log: TestLog
   readonly #unlisten: () => void
   /** Branches of the past with what they share with the one before. */
-  readonly #branches: { id: string; heads: ReadonlyMap<string, number> }[] = [{ id: '0', heads: new Map() }]
+  readonly #timelines: { id: string; heads: ReadonlyMap<string, number> }[] = [{ id: '0', heads: new Map() }]
   readonly #all = new Set<WebSocket>()
   /** Those that have authenticated. */
   readonly #sockets = new Set<WebSocket>()
@@ -186,9 +186,9 @@ export class TestServer implements AsyncDisposable {
   }
 
   /** Goes on from an earlier state: in each channel with the entries up to `heads`. The only server of its log. */
-  restore(branch: string, heads: ReadonlyMap<string, number>): void {
+  restore(timeline: string, heads: ReadonlyMap<string, number>): void {
     this.cutAll()
-    this.#branches.push({ id: branch, heads })
+    this.#timelines.push({ id: timeline, heads })
     this.#log.goBack(({ channel, seq }) => seq <= (heads.get(channel) ?? 0))
     this.#applied = this.#log.commits.length
     for (const channel of this.channels.values()) {
@@ -199,10 +199,10 @@ export class TestServer implements AsyncDisposable {
   }
 
   /** Ends in order and starts again without one of its channels, from which the person was taken out meanwhile. */
-  restart(branch: string, without: string): void {
+  restart(timeline: string, without: string): void {
     this.cutAll()
-    this.#whole = branch
-    this.#branches.push({ id: branch, heads: new Map() })
+    this.#whole = timeline
+    this.#timelines.push({ id: timeline, heads: new Map() })
     this.channels.delete(without)
   }
 
@@ -311,8 +311,8 @@ export class TestServer implements AsyncDisposable {
         mayPost: true,
         ...this.#shared(id, frame.branch),
       })),
-      branch: this.#branches.at(-1)!.id,
-      ...(this.#branches.at(-1)!.id === this.#whole && { whole: true }),
+      branch: this.#timelines.at(-1)!.id,
+      ...(this.#timelines.at(-1)!.id === this.#whole && { whole: true }),
       at: Date.now(),
       ...(this.nodes && { nodes: this.nodes }),
     })
@@ -320,8 +320,8 @@ export class TestServer implements AsyncDisposable {
   }
 
   #shared(channel: string, from: string | undefined): { shared?: number } {
-    const place = this.#branches.findIndex(({ id }) => id === from)
-    const forks = this.#branches.slice(place + 1)
+    const place = this.#timelines.findIndex(({ id }) => id === from)
+    const forks = this.#timelines.slice(place + 1)
     if (from === undefined || forks.length === 0) return {}
     return { shared: place < 0 ? 0 : Math.min(...forks.map(({ heads }) => heads.get(channel) ?? 0)) }
   }

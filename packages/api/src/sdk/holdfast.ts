@@ -476,12 +476,12 @@ class ProgramClient implements Holdfast {
 
   /** Null before the first node has answered: what was kept before is still true then. */
   #progress(): Progress | null {
-    const { branch, person } = this.#client
+    const { branch: timeline, person } = this.#client
     if (person === null) return null
     const channelPositions = this.#client.positions()
     const { channel, seq } = this.#handled ?? { channel: '', seq: 0 }
     if (channel in channelPositions) channelPositions[channel] = Math.max(seq, channelPositions[channel] ?? 0)
-    return { branch, places: channelPositions, outbox: this.#client.unacknowledged() }
+    return { branch: timeline, places: channelPositions, outbox: this.#client.unacknowledged() }
   }
 
   #save(): void {

@@ -13,11 +13,11 @@ test('only the name that a known node signed proves a generation', async () => {
     { id: 'n_2', certificate: ours.certificate },
   ]
   const generation = '12-5d1f0c9be244'
-  const branch = signGeneration(generation, ours.key)
-  expect(branch.length).toBeLessThanOrEqual(limits.branchLength)
-  expect(provenGeneration(branch, () => nodes)).toEqual({ generation, nodeId: 'n_2' })
-  expect(provenGeneration(branch, () => nodes.slice(0, 1))).toBeNull()
-  expect(provenGeneration(branch.replace('12-', '13-'), () => nodes)).toBeNull()
+  const timeline = signGeneration(generation, ours.key)
+  expect(timeline.length).toBeLessThanOrEqual(limits.branchLength)
+  expect(provenGeneration(timeline, () => nodes)).toEqual({ generation, nodeId: 'n_2' })
+  expect(provenGeneration(timeline, () => nodes.slice(0, 1))).toBeNull()
+  expect(provenGeneration(timeline.replace('12-', '13-'), () => nodes)).toBeNull()
   for (const other of ['0', generation, 'r4.e.Zc81nPq_.Jd4x.tY0w.9Fbc', `${generation}.${'A'.repeat(86)}`])
     expect(provenGeneration(other, () => nodes)).toBeNull()
 })

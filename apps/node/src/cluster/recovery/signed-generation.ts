@@ -28,15 +28,15 @@ export function hearProofs(
     generations,
   }: { links: Pick<PeerLinks, 'on' | 'send'>; generations: Pick<LaterGeneration, 'heard'> },
   { db }: Pick<Authority, 'db'>,
-): (branch: string) => void {
+): (timeline: string) => void {
   const nodes = () => db.prepare('SELECT id, certificate FROM node').all() as NodeCertificate[]
-  const isNews = (branch: string) => {
-    const proof = provenGeneration(branch, nodes)
+  const isNews = (timeline: string) => {
+    const proof = provenGeneration(timeline, nodes)
     return proof !== null && generations.heard(proof.generation, proof.nodeId)
   }
-  links.on(kind, (branch) => void (typeof branch === 'string' && isNews(branch)))
-  return (branch) => {
-    if (isNews(branch)) links.send(kind, branch)
+  links.on(kind, (timeline) => void (typeof timeline === 'string' && isNews(timeline)))
+  return (timeline) => {
+    if (isNews(timeline)) links.send(kind, timeline)
   }
 }
 
@@ -51,10 +51,10 @@ export function signGeneration(generation: string, key: string): string {
 
 /** The generation that a timeline id proves, and the node that signed it. Null if the id has no valid signature. */
 export function provenGeneration(
-  branch: string,
+  timeline: string,
   nodes: () => readonly NodeCertificate[],
 ): { generation: string; nodeId: string } | null {
-  const [, generation, signature] = form.exec(branch) ?? []
+  const [, generation, signature] = form.exec(timeline) ?? []
   if (generation === undefined || signature === undefined) return null
   for (const { id, certificate } of nodes()) {
     const key = new X509Certificate(certificate).publicKey

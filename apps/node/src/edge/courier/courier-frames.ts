@@ -96,9 +96,9 @@ export class CourierFrames {
     frames: AsyncIterable<StateFrame>,
   ): Promise<number> {
     const { store, waiting, isLive, take } = this.#o
-    const { branch, index } = await store.ask('place', null)
+    const { branch: timeline, index } = await store.ask('place', null)
     const isOwn = await store.ask('wasCarried', id)
-    let isNews = branch === since.branch && index >= since.index
+    let isNews = timeline === since.branch && index >= since.index
     let [refused, expectedAt] = [0, since.at]
     const parts: StateFrame[] = []
     for await (const frame of frames) {

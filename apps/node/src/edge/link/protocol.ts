@@ -46,7 +46,7 @@ export type MemberDelta = [personNo: number, role?: string, firstReadable?: numb
 export type WireEntries = [channelNo: number, first: number, entries: WireEntry[]]
 
 /** Number, id, time, entries, index, whole; and channel number, branch number, head. */
-export interface WireBranches {
+export interface WireTimelines {
   rows: [number, string, number, number, number, number][]
   heads: [number, number, number][]
 }
@@ -75,7 +75,7 @@ export interface StateFrame {
   all?: string
   /** With `all`: the `edgeVersion` that this full copy was made for. */
   copiedFor?: string | undefined
-  branches?: WireBranches
+  branches?: WireTimelines
   /** Entries after these are no more at home. */
   back?: [channelNo: number, head: number][]
   /** With `back`: the number of this edge node, which its own entries have. */

@@ -4,7 +4,6 @@ import type Database from 'better-sqlite3'
 import { version } from '../../platform/version.ts'
 import { removeAlarms } from '../../state/alarms/alarm-rows.ts'
 import { AuthorsBetween, type RowReader } from '../../state/authors.ts'
-import { currentBranch } from '../../state/branches.ts'
 import { noteResentSql } from '../../state/changes.ts'
 import type { Effect, MovedReceipt } from '../../state/effects.ts'
 import { entryText, lostNodeOf } from '../../state/entry-text.ts'
@@ -14,15 +13,16 @@ import { profilesPlace } from '../../state/profiles.ts'
 import type { ReceiptRow } from '../../state/receipt-row.ts'
 import { hasKeySql, idSql, keyOf, keySql, recordId } from '../../state/record-key.ts'
 import type { SettingKey } from '../../state/settings/table.ts'
+import { currentTimeline } from '../../state/timelines.ts'
 import { decodeEntry, type ReplicatedEntry } from '../link/entry-codec.ts'
 import {
   maxUnrecorded,
   type ReplicaPosition,
   type StateFrame,
   unrecordedMark,
-  type WireBranches,
   type WireEntries,
   type WireRecord,
+  type WireTimelines,
 } from '../link/protocol.ts'
 import {
   columnsOf,
@@ -107,7 +107,7 @@ export class Replica implements RowReader {
       at: this.at,
       index: this.#index,
       version: this.#ownSetting('followed') ?? '',
-      branch: currentBranch(this.#db),
+      branch: currentTimeline(this.#db),
       heads: this.all<{ no: number; head: number }>(
         'SELECT no, head FROM channel WHERE no <= ?',
         maxChannelNo,
@@ -163,9 +163,9 @@ export class Replica implements RowReader {
   }
 
   #store(frame: StateFrame, changed: Changed): void {
-    const { at, index, all, branches, back, records, entries, marks: receipts } = frame
+    const { at, index, all, branches: timelines, back, records, entries, marks: receipts } = frame
     if (all !== undefined) this.#forgetRecords(changed)
-    if (branches) this.#storeBranches(branches, changed)
+    if (timelines) this.#storeTimelines(timelines, changed)
     for (const [channelNo, head] of back ?? []) this.#goBack(channelNo, head, changed)
     for (const record of records ?? []) this.#storeRecord(record, changed)
     for (const each of entries ?? []) this.#storeEntries(each, at, changed)
@@ -197,7 +197,7 @@ export class Replica implements RowReader {
     return this.all<{ id: string }>(sql, JSON.stringify(ids)).map(({ id }) => id)
   }
 
-  #storeBranches({ rows, heads }: WireBranches, changed: Changed): void {
+  #storeTimelines({ rows, heads }: WireTimelines, changed: Changed): void {
     const first = Math.min(...rows.map(([no]) => no))
     this.#run('DELETE FROM branch WHERE no >= ?', first)
     this.#run('DELETE FROM branch_head WHERE branchNo >= ?', first)

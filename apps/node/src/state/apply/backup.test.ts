@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { restoredFrom } from '../branches.ts'
 import { idOf, TestMachine } from '../machine-fixture.ts'
+import { restoredFrom } from '../timelines.ts'
 import { keptProofs } from './backup.ts'
 
 const made = {

@@ -12,11 +12,11 @@ import type {
   BackupSettingsInput,
 } from '@holdfast/api/contract/backups'
 import { type Handler, type Handlers, refuse } from '../applying.ts'
-import { beginBranch } from '../branches.ts'
 import type { Directory } from '../directory.ts'
 import { isRestoreDrill } from '../restore-drill.ts'
 import type { Setting } from '../settings/table.ts'
 import { deleteSetting, storeSetting } from '../store-setting.ts'
+import { beginTimeline } from '../timelines.ts'
 import { forgetUnsent } from './files.ts'
 import { type NewNode, takeOver } from './take-over.ts'
 
@@ -203,7 +203,7 @@ const restored: Handler<RestoredPayload> = (applying, p, actor) => {
   storeSetting(applying, 'backup-made', {})
   if (p.isDrill) storeSetting(applying, 'restore-drill', { since: applying.at })
   else deleteSetting(applying, 'restore-drill')
-  beginBranch(applying.db, { id: p.node.id, at: applying.at })
+  beginTimeline(applying.db, { id: p.node.id, at: applying.at })
   applying.changed('branch', p.node.id)
   forgetUnsent(applying)
   applying.audit(actor, {

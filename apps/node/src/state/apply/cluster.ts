@@ -1,10 +1,10 @@
 /** Which nodes belong to the cluster, and who may join. */
 import type { Row } from '@holdfast/db'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
-import { beginBranch, beginForkedBranch } from '../branches.ts'
 import type { Actor } from '../commands.ts'
 import type { NodeRecord } from '../directory.ts'
 import { storeSetting } from '../store-setting.ts'
+import { beginForkedTimeline, beginTimeline } from '../timelines.ts'
 import { grantOf } from './grant-of.ts'
 
 /** Where a node is reached. */
@@ -253,7 +253,7 @@ const recovered: Handler<{
     applying.changed('node', node.id)
   }
   if (p.branch !== undefined) {
-    beginBranch(applying.db, { id: p.branch, at: applying.at })
+    beginTimeline(applying.db, { id: p.branch, at: applying.at })
     applying.changed('branch', p.branch)
   }
   applying.audit(actor, {
@@ -295,7 +295,7 @@ const leftOut: Handler<LeftOut> = (applying, { id, node, lost }, actor) => {
     return channel === undefined ? [] : [{ id: channelId, no: channel.no, from, to }]
   })
   const shared = known.map(({ no, from }): [number, number] => [no, from - 1])
-  beginForkedBranch(applying.db, { id, at: applying.at, shared })
+  beginForkedTimeline(applying.db, { id, at: applying.at, shared })
   applying.changed('branch', id)
   applying.audit(actor, {
     action: leftOutAction,

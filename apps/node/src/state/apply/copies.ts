@@ -1,6 +1,6 @@
 /** A second copy of a node: what was found and decided, and a copy that becomes a node of its own. */
 import { type Handler, type Handlers, refuse } from '../applying.ts'
-import { beginBranch } from '../branches.ts'
+import { beginTimeline } from '../timelines.ts'
 import { type NewNode, takeOver } from './take-over.ts'
 
 const noted: Handler<{ action: 'found' | 'kept'; address: string }> = (applying, p, actor) => {
@@ -13,7 +13,7 @@ const renewed: Handler<{ node: NewNode; by: string }> = (applying, p, actor) => 
   // Done before a start that was cut off.
   if (applying.directory.nodes.has(p.node.id)) return
   const { removed, sessions } = takeOver(applying, p.node)
-  beginBranch(applying.db, { id: p.node.id, at: applying.at })
+  beginTimeline(applying.db, { id: p.node.id, at: applying.at })
   applying.changed('branch', p.node.id)
   applying.audit(actor, {
     action: 'copy.renewed',

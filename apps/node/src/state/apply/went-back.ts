@@ -1,6 +1,6 @@
 import type { Applying, Handler, Handlers } from '../applying.ts'
-import { beginForkedBranch, beginRunAgain } from '../branches.ts'
 import { messageKey, seqOf } from '../keys.ts'
+import { beginForkedTimeline, beginRunAgain } from '../timelines.ts'
 
 export const wentBackAction = 'state.went-back'
 
@@ -33,7 +33,7 @@ const wentBack: Handler<WentBack> = (applying, { lost, again, fork }, actor) => 
   } else if (fork !== undefined) {
     const shared = known.map(({ no, from }): [number, number] => [no, from - 1])
     if (fork.sureUntil !== null) shared.push(...headsBefore(applying, fork.sureUntil))
-    beginForkedBranch(applying.db, { id: fork.id, at: applying.at, shared })
+    beginForkedTimeline(applying.db, { id: fork.id, at: applying.at, shared })
     applying.changed('branch', fork.id)
   }
   const channels = known.map(({ no: _, ...channel }) => channel)

@@ -1,6 +1,6 @@
 import type { Parts } from '../../../data/part.ts'
-import { restoredFrom } from '../../../state/branches.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
+import { restoredFrom } from '../../../state/timelines.ts'
 import { keptAuthorities } from '../../../trust/files.ts'
 import { askCopy } from './ask-copy.ts'
 import { Copies, type CopiesOptions } from './copies.ts'

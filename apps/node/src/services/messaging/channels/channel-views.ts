@@ -7,7 +7,6 @@ import { kindNumber, kindsWith } from '@holdfast/api/contract/operations'
 import { type ChannelPreferences, isUnreadReply } from '@holdfast/api/contract/preferences'
 import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
-import { currentBranch, isWhole, sharedWith } from '../../../state/branches.ts'
 import { factsOf, firstReadable, may, mayRead } from '../../../state/conversation.ts'
 import { isDirectGroup, peerIdOf, peopleIn } from '../../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
@@ -18,6 +17,7 @@ import { MentionRows } from '../../../state/mention-rows.ts'
 import { inChannelSql } from '../../../state/operations/thread-only-sql.ts'
 import { type AccountPreferences, accountScope, preferenceSql } from '../../../state/preferences.ts'
 import { SourceMarks } from '../../../state/sources.ts'
+import { currentTimeline, isWhole, sharedWith } from '../../../state/timelines.ts'
 import { JoinTimes } from './join-times.ts'
 import { activityTimes, LastMessages } from './last-messages.ts'
 
@@ -87,22 +87,22 @@ export class ChannelViews {
   }
 
   /** On which branch of the past the heads stand. */
-  branch(): string {
-    return currentBranch(this.db)
+  timeline(): string {
+    return currentTimeline(this.db)
   }
 
   /** Whether all is still here that a client can have on that branch. */
-  keeps(branch: string): boolean {
-    return isWhole(this.db, branch)
+  keeps(timeline: string): boolean {
+    return isWhole(this.db, timeline)
   }
 
   /** @param branch of the places that the client has, when it is known */
-  all(person: PersonRecord, branch?: string): ChannelState[] {
+  all(person: PersonRecord, timeline?: string): ChannelState[] {
     const receipts = new Map(
       (this.ofPerson.all(person.no) as ReceiptRow[]).map((mark) => [mark.channelNo, mark]),
     )
     const scan = { left: unreadScan.personEntries }
-    const shared = branch === undefined ? null : sharedWith(this.db, branch)
+    const shared = timeline === undefined ? null : sharedWith(this.db, timeline)
     return [...this.directory.channelsOf(person.no)].map((channel) => ({
       ...this.state(channel, person, { mark: receipts.get(channel.no), scan }),
       ...(shared !== null && { shared: shared(channel.no) }),
@@ -110,11 +110,11 @@ export class ChannelViews {
   }
 
   /** As `all`, with each channel's last message. */
-  allWithLast(person: PersonRecord, branch?: string): ChannelState[] {
+  allWithLast(person: PersonRecord, timeline?: string): ChannelState[] {
     const channels = [...this.directory.channelsOf(person.no)]
     const found = this.lastMessages.of(channels, person.no)
     const times = activityTimes(channels)
-    return this.all(person, branch).map((state) => {
+    return this.all(person, timeline).map((state) => {
       const last = found.get(state.id)
       return last === undefined ? { ...state, activeAt: times.get(state.id) ?? 0 } : { ...state, last }
     })

@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { Alerts } from '../../../platform/alerts.ts'
 import { createLogger } from '../../../platform/logger.ts'
-import { currentBranch, sharedWith } from '../../../state/branches.ts'
 import { commandTypes } from '../../../state/commands.ts'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
+import { currentTimeline, sharedWith } from '../../../state/timelines.ts'
 import { LostEntries, noticedMs } from './lost-entries.ts'
 
 const [first, channel] = [idOf('c', 1), 'channel1']
@@ -104,7 +104,7 @@ test('a member believes a client that is ahead only after a read of the log that
     return reads.shift()!
   }
   const [one = 0] = staff
-  const before = currentBranch(machine.db)
+  const before = currentTimeline(machine.db)
   const say = (id: string) => machine.apply([[commandTypes.message, 1, one, id, 'text', 0, null]])
 
   // It is behind twice, and the first read does not bring the second entry.
@@ -130,7 +130,7 @@ test('a member believes a client that is ahead only after a read of the log that
 test('a machine that was set back shares with its past what is older than the time to notice that', async () => {
   const { machine, make, staff, head } = heardBy()
   const now = 10 * noticedMs
-  const before = currentBranch(machine.db)
+  const before = currentTimeline(machine.db)
   const say = (id: string, at: number) =>
     machine.apply([[commandTypes.message, 1, staff[0], id, 'text', 0, null]], at)
   say('before the snapshot', now - noticedMs - 1)

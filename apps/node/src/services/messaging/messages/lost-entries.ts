@@ -186,11 +186,11 @@ export class LostEntries {
     this.alert(lost, alertMs)
     this.o.logger.error({ lost }, 'this node was rolled back: entries that clients had received are lost')
     // The branch of a cluster began long ago; the member that has the entries tells exactly where they part, if it returns.
-    const branch = this.o.readIndex
+    const timeline = this.o.readIndex
       ? { again: null, fork: { id: forkId(), sureUntil: null } }
       : { again: inThisRun ? randomToken(6) : null }
     try {
-      await this.o.proposer.propose('state.wentBack', systemActor, { lost, ...branch })
+      await this.o.proposer.propose('state.wentBack', systemActor, { lost, ...timeline })
     } catch (error) {
       this.o.logger.warn({ err: error }, 'the rollback could not be written to the audit log')
     }

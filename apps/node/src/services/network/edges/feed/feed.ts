@@ -3,9 +3,9 @@ import type Database from 'better-sqlite3'
 import { encodeEntry, type ReplicatedEntry } from '../../../../edge/link/entry-codec.ts'
 import {
   entryNameSql,
-  type WireBranches,
   type WireEntries,
   type WireRecord,
+  type WireTimelines,
 } from '../../../../edge/link/protocol.ts'
 import {
   columnsOf,
@@ -17,13 +17,13 @@ import { channelLists } from '../../../../edge/replica/channel-lists.ts'
 import { groupMembersSql } from '../../../../edge/replica/group-members.ts'
 import { keptFrom } from '../../../../state/agreed-time.ts'
 import { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
-import { sharedWith } from '../../../../state/branches.ts'
 import type { ChannelRecord, Directory } from '../../../../state/directory.ts'
 import { messageKey, seqOf } from '../../../../state/keys.ts'
 import { isUrgentSql } from '../../../../state/operations/urgent-sql.ts'
 import type { ReceiptRow } from '../../../../state/receipt-row.ts'
 import { hasKeySql, idSql, keyOf } from '../../../../state/record-key.ts'
 import { declarationOf } from '../../../../state/settings/table.ts'
+import { sharedWith } from '../../../../state/timelines.ts'
 
 /** Settings of programs are sent by `SitePrograms`. */
 const isSentAsStored = (key: string) => ['all', 'channel'].includes(declarationOf(key)?.edges ?? 'none')
@@ -95,17 +95,17 @@ export class Feed {
   }
 
   /** Whether it is known what changed since an index of a branch of the past. */
-  knowsSince(branch: string, index: number): boolean {
+  knowsSince(timeline: string, index: number): boolean {
     const from = this.#db.prepare('SELECT changesFrom FROM applied').pluck().get() as number
-    return index > 0 && index >= from && index <= this.#sharedIndex(branch)
+    return index > 0 && index >= from && index <= this.#sharedIndex(timeline)
   }
 
   /** Index up to which a branch is the same as the present one. */
-  #sharedIndex(branch: string): number {
+  #sharedIndex(timeline: string): number {
     const row = this.#db
       .prepare('SELECT next."index" FROM branch b LEFT JOIN branch next ON next.no = b.no + 1 WHERE b.id = ?')
       .raw()
-      .get(branch) as [number | null] | undefined
+      .get(timeline) as [number | null] | undefined
     if (row === undefined) return -1
     // The present branch has no next one.
     return row[0] ?? Number.POSITIVE_INFINITY
@@ -222,8 +222,8 @@ export class Feed {
   }
 
   /** How far a channel is the same on a branch of the past and the present one; null: it is the present one. */
-  sharedWith(branch: string): ((channelNo: number) => number) | null {
-    return sharedWith(this.#db, branch)
+  sharedWith(timeline: string): ((channelNo: number) => number) | null {
+    return sharedWith(this.#db, timeline)
   }
 
   /** The next marks in the order in which they moved, after a place in that order. */
@@ -243,18 +243,18 @@ export class Feed {
   }
 
   /** Branches of the past after one that the edge has, with that one; all if it has none of them. */
-  branches(known: string): WireBranches {
+  timelines(known: string): WireTimelines {
     const from =
       (this.#db.prepare('SELECT no FROM branch WHERE id = ?').pluck().get(known) as number | undefined) ?? 0
     return {
       rows: this.#db
         .prepare('SELECT no, id, at, entries, "index", isWhole FROM branch WHERE no >= ? ORDER BY no')
         .raw()
-        .all(from) as WireBranches['rows'],
+        .all(from) as WireTimelines['rows'],
       heads: this.#db
         .prepare('SELECT channelNo, branchNo, head FROM branch_head WHERE branchNo >= ?')
         .raw()
-        .all(from) as WireBranches['heads'],
+        .all(from) as WireTimelines['heads'],
     }
   }
 }

@@ -448,8 +448,8 @@ export class Replicator {
   /** The branches that the edge lacks, and what it has that is no more. What it claims to have gives it no right to anything. */
   #pastOf(position: ReplicaPosition): Pick<StateFrame, 'branches' | 'back' | 'edgeNo' | 'records'> {
     const { feed, directory } = this.#o
-    const { branch, heads, newest, left } = position
-    const shared = feed.sharedWith(branch)
+    const { branch: timeline, heads, newest, left } = position
+    const shared = feed.sharedWith(timeline)
     const back: [number, number][] = []
     const records: WireRecord[] = []
     const lost: LostAtEdge['entries'] = {}
@@ -474,7 +474,7 @@ export class Replicator {
     }
     if (Object.keys(lost).length > 0) this.#o.onLost?.({ entries: lost, isInThisRun: shared === null })
     return {
-      ...(shared !== null && { branches: feed.branches(branch) }),
+      ...(shared !== null && { branches: feed.timelines(timeline) }),
       ...(back.length > 0 && { back, edgeNo: this.edge?.no ?? 0 }),
       ...(records.length > 0 && { records }),
     }

@@ -11,30 +11,31 @@ import { prepared, type Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 
 /** The timeline of a state that has recorded none. */
-export const firstBranch = '0'
+export const firstTimeline = '0'
 /** A position on an older timeline than these cannot be used. */
-export const keptBranches = 1000
+export const keptTimelines = 1000
 /** A run's ID ends with markers of the timelines at these distances before it, so a node can find an ancestor of an unknown run. */
 const ancestors = [1, 2, 3, 5, 9, 17, 33, 65]
 
-type Branch = Row<'branch', 'no' | 'id' | 'entries'>
+type Timeline = Row<'branch', 'no' | 'id' | 'entries'>
 
-const none: Branch = { no: 0, id: firstBranch, entries: 0 }
+const none: Timeline = { no: 0, id: firstTimeline, entries: 0 }
 
-const newest = (db: Database.Database): Branch =>
-  (prepared(db, 'SELECT no, id, entries FROM branch ORDER BY no DESC LIMIT 1').get() as Branch | undefined) ??
-  none
+const newest = (db: Database.Database): Timeline =>
+  (prepared(db, 'SELECT no, id, entries FROM branch ORDER BY no DESC LIMIT 1').get() as
+    | Timeline
+    | undefined) ?? none
 
-const byNumber = (db: Database.Database, no: number): Branch | undefined =>
+const byNumber = (db: Database.Database, no: number): Timeline | undefined =>
   no === 0
     ? none
-    : (db.prepare('SELECT no, id, entries FROM branch WHERE no = ?').get(no) as Branch | undefined)
+    : (db.prepare('SELECT no, id, entries FROM branch WHERE no = ?').get(no) as Timeline | undefined)
 
 /** Starts a timeline at the current state, in the open transaction. Repeating the latest ID does nothing. */
-export function beginBranch(db: Database.Database, { id, at }: { id: string; at: number }): void {
+export function beginTimeline(db: Database.Database, { id, at }: { id: string; at: number }): void {
   const { no, id: known } = newest(db)
   if (id === known) return
-  insertBranch(db, { no: no + 1, id, entries: entriesOf(db) }, at)
+  insertTimeline(db, { no: no + 1, id, entries: entriesOf(db) }, at)
   db.prepare(
     `INSERT INTO branch_head (branchNo, channelNo, head) SELECT ?, no, head FROM channel
      WHERE head > coalesce((SELECT max(head) FROM branch_head WHERE channelNo = channel.no), 0)`,
@@ -42,11 +43,11 @@ export function beginBranch(db: Database.Database, { id, at }: { id: string; at:
 }
 
 /** Starts a timeline for a state that forked from another one earlier. `shared` has the fork point of each channel. */
-export function beginForkedBranch(
+export function beginForkedTimeline(
   db: Database.Database,
   { id, at, shared }: { id: string; at: number; shared: readonly [channelNo: number, head: number][] },
 ): void {
-  beginBranch(db, { id, at })
+  beginTimeline(db, { id, at })
   const { no } = newest(db)
   const store = db.prepare(
     'INSERT INTO branch_head (branchNo, channelNo, head) VALUES (?, ?, ?) ON CONFLICT (channelNo, branchNo) DO UPDATE SET head = min(head, excluded.head)',
@@ -57,7 +58,7 @@ export function beginForkedBranch(
 /** Starts the timeline of a process that writes alone, and returns its ID. @param random 8 characters, unique to this run */
 export function beginRun(db: Database.Database, { random, at }: { random: string; at: number }): string {
   const id = runName(db, random)
-  beginBranch(db, { id, at })
+  beginTimeline(db, { id, at })
   return id
 }
 
@@ -66,7 +67,7 @@ export function beginRun(db: Database.Database, { random, at }: { random: string
  * before the run count as shared.
  */
 export function beginRunAgain(db: Database.Database, { random, at }: { random: string; at: number }): void {
-  insertBranch(db, { no: newest(db).no + 1, id: runName(db, random), entries: entriesOf(db) }, at)
+  insertTimeline(db, { no: newest(db).no + 1, id: runName(db, random), entries: entriesOf(db) }, at)
 }
 
 /** True when a process that writes alone stops in order, which completes its timeline. False when a cluster continues it. */
@@ -75,10 +76,10 @@ export function setWhole(db: Database.Database, isWhole: boolean): void {
 }
 
 /** Whether the state has every entry that was delivered on the timeline, so that no client has to rewind. */
-export const isWhole = (db: Database.Database, branch: string): boolean =>
-  db.prepare('SELECT isWhole FROM branch WHERE id = ?').pluck().get(branch) === 1
+export const isWhole = (db: Database.Database, timeline: string): boolean =>
+  db.prepare('SELECT isWhole FROM branch WHERE id = ?').pluck().get(timeline) === 1
 
-export const currentBranch = (db: Database.Database): string => newest(db).id
+export const currentTimeline = (db: Database.Database): string => newest(db).id
 
 /** When a timeline began, in ms since 1970; null if unknown. A restored node's timeline has the node's ID. */
 export const beganAt = (db: Database.Database, id: string): number | null =>
@@ -109,7 +110,7 @@ export function restoredFrom(db: Database.Database, nodeId: string): ReadonlySet
  * An unknown timeline shares nothing.
  */
 export function sharedWith(db: Database.Database, from: string): ((channelNo: number) => number) | null {
-  if (from === currentBranch(db)) return null
+  if (from === currentTimeline(db)) return null
   const until = lastCommon(db, from)
   if (until === null) return () => 0
   const head = db
@@ -123,7 +124,7 @@ export function sharedWith(db: Database.Database, from: string): ((channelNo: nu
 /** The number of the last timeline at whose start this history and that of `from` were identical. */
 function lastCommon(db: Database.Database, from: string): number | null {
   const known =
-    from === firstBranch
+    from === firstTimeline
       ? 0
       : (db.prepare('SELECT no FROM branch WHERE id = ?').pluck().get(from) as number | undefined)
   // The next timeline starts with all entries of this one, unless it has been pruned.
@@ -141,11 +142,11 @@ function lastCommon(db: Database.Database, from: string): number | null {
   return null
 }
 
-function insertBranch(db: Database.Database, { no, id, entries }: Branch, at: number): void {
+function insertTimeline(db: Database.Database, { no, id, entries }: Timeline, at: number): void {
   db.prepare(
     'INSERT INTO branch (no, id, at, entries, "index") VALUES (?, ?, ?, ?, coalesce((SELECT "index" FROM applied), 0))',
   ).run(no, id, at, entries)
-  const oldest = no - keptBranches + 1
+  const oldest = no - keptTimelines + 1
   if (db.prepare('DELETE FROM branch WHERE no < ?').run(oldest).changes === 0) return
   db.prepare(
     `DELETE FROM branch_head WHERE branchNo < @oldest AND EXISTS (SELECT 1 FROM branch_head newer

@@ -4,17 +4,17 @@ import { limits } from '@holdfast/api/contract/limits'
 import { clusterMigrations, openDatabase } from '@holdfast/db'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import {
-  beginBranch,
-  beginForkedBranch,
-  beginRunAgain,
-  currentBranch,
-  firstBranch,
-  isWhole,
-  keptBranches,
-  sharedWith,
-} from './branches.ts'
 import { TestMachine } from './machine-fixture.ts'
+import {
+  beginForkedTimeline,
+  beginRunAgain,
+  beginTimeline,
+  currentTimeline,
+  firstTimeline,
+  isWhole,
+  keptTimelines,
+  sharedWith,
+} from './timelines.ts'
 
 const heads = (machine: TestMachine): number[] =>
   machine.db.prepare('SELECT head FROM channel ORDER BY no').pluck().all() as number[]
@@ -28,26 +28,26 @@ const start = (machine: TestMachine): string => {
   machine.restart()
   runs += 1
   machine.machine.startRun(`run${runs}`.padEnd(8, '_'))
-  return currentBranch(machine.db)
+  return currentTimeline(machine.db)
 }
 
 test('a survivor begins a branch, and knows what it shares with those before', () => {
   using machine = new TestMachine().setUp().populate()
   machine.machine.adopt('1-a', { revision: 0, versions: {}, survivor: false })
-  expect(currentBranch(machine.db)).toBe(firstBranch)
-  expect(sharedWith(machine.db, firstBranch)).toBeNull()
+  expect(currentTimeline(machine.db)).toBe(firstTimeline)
+  expect(sharedWith(machine.db, firstTimeline)).toBeNull()
 
   say(machine, 1, 3, 'first')
   const [one = 0, two = 0] = heads(machine)
   machine.machine.adopt('2-b', { revision: 9, versions: { n1: 1 }, survivor: true })
-  expect(currentBranch(machine.db)).toBe('2-b')
+  expect(currentTimeline(machine.db)).toBe('2-b')
   say(machine, 1, 2, 'second')
   say(machine, 2, 1, 'second')
   machine.machine.adopt('3-c', { revision: 12, versions: { n1: 2 }, survivor: true })
   say(machine, 2, 4, 'third')
 
-  expect(currentBranch(machine.db)).toBe('3-c')
-  const fromFirst = sharedWith(machine.db, firstBranch)
+  expect(currentTimeline(machine.db)).toBe('3-c')
+  const fromFirst = sharedWith(machine.db, firstTimeline)
   const fromSecond = sharedWith(machine.db, '2-b')
   expect([fromFirst?.(1), fromFirst?.(2)]).toEqual([one, two])
   expect([fromSecond?.(1), fromSecond?.(2)]).toEqual([one + 2, two + 1])
@@ -56,7 +56,7 @@ test('a survivor begins a branch, and knows what it shares with those before', (
   expect(sharedWith(machine.db, '2-other')?.(1)).toBe(0)
 
   machine.restart()
-  expect(currentBranch(machine.db)).toBe('3-c')
+  expect(currentTimeline(machine.db)).toBe('3-c')
   expect(sharedWith(machine.db, '2-b')?.(2)).toBe(two + 1)
 })
 
@@ -64,14 +64,14 @@ test('the oldest branches are forgotten, and places on them are then worth nothi
   using machine = new TestMachine().setUp().populate()
   say(machine, 1, 3, 'first')
   machine.db.exec('BEGIN')
-  for (let n = 1; n <= keptBranches + 1; n += 1) beginBranch(machine.db, { id: `${n}-x`, at: n })
+  for (let n = 1; n <= keptTimelines + 1; n += 1) beginTimeline(machine.db, { id: `${n}-x`, at: n })
   // The same one twice is one.
-  beginBranch(machine.db, { id: `${keptBranches + 1}-x`, at: 99 })
+  beginTimeline(machine.db, { id: `${keptTimelines + 1}-x`, at: 99 })
   machine.db.exec('COMMIT')
-  const shared = (branch: string) => sharedWith(machine.db, branch)?.(1)
-  expect(shared(`${keptBranches}-x`)).toBe(heads(machine)[0])
+  const shared = (timeline: string) => sharedWith(machine.db, timeline)?.(1)
+  expect(shared(`${keptTimelines}-x`)).toBe(heads(machine)[0])
   expect(shared('2-x')).toBe(heads(machine)[0])
-  expect([shared('1-x'), shared(firstBranch)]).toEqual([0, 0])
+  expect([shared('1-x'), shared(firstTimeline)]).toEqual([0, 0])
 })
 
 /** What a copy of the folder is: another machine on the same bytes. */
@@ -92,7 +92,7 @@ test('a folder that is put back shares with its clients what it had when it was 
   say(machine, 1, 3, 'kept')
   using old = copyOf(machine)
   const [kept = 0] = heads(machine)
-  const running = currentBranch(machine.db)
+  const running = currentTimeline(machine.db)
   say(machine, 1, 2, 'lost')
   const next = start(machine)
   say(machine, 1, 2, 'lost too')
@@ -126,7 +126,7 @@ test('a run that ended in order has all that its clients can have, unless a clus
   const [killed, ended] = [start(machine), start(machine)]
   machine.machine.endRun()
   const last = start(machine)
-  const whole = [killed, ended, last, firstBranch].map((id) => isWhole(machine.db, id))
+  const whole = [killed, ended, last, firstTimeline].map((id) => isWhole(machine.db, id))
   expect(whole).toEqual([false, true, false, false])
   machine.machine.endRun()
   machine.restart()
@@ -142,7 +142,7 @@ test('a run that was set back together with its process begins again where it be
   const run = start(machine)
   say(machine, 1, 3, 'during')
   beginRunAgain(machine.db, { random: 'again___', at: 5 })
-  expect(currentBranch(machine.db)).not.toBe(run)
+  expect(currentTimeline(machine.db)).not.toBe(run)
   expect(sharedWith(machine.db, run)?.(1)).toBe(before)
 })
 
@@ -164,7 +164,7 @@ test('whatever was copied, set back and started: no client is told to share an e
           .pluck()
           .all() as string[]
       /** A client of each moment: the branch it was told and what it had been given. */
-      const clients: { branch: string; had: string[] }[] = []
+      const clients: { timeline: string; had: string[] }[] = []
       start(machines[0]!)
       for (const [i, each] of steps.entries()) {
         const machine = machines[each.on % machines.length]!
@@ -177,14 +177,14 @@ test('whatever was copied, set back and started: no client is told to share an e
           start(copy)
           machines.push(copy)
         }
-        clients.push({ branch: currentBranch(machine.db), had: entries(machine) })
+        clients.push({ timeline: currentTimeline(machine.db), had: entries(machine) })
       }
       for (const machine of machines) {
         const now = entries(machine)
-        for (const { branch, had } of clients) {
-          expect(branch.length).toBeLessThanOrEqual(limits.branchLength)
-          if (isWhole(machine.db, branch)) expect(now.slice(0, had.length)).toEqual(had)
-          const shared = sharedWith(machine.db, branch)
+        for (const { timeline, had } of clients) {
+          expect(timeline.length).toBeLessThanOrEqual(limits.branchLength)
+          if (isWhole(machine.db, timeline)) expect(now.slice(0, had.length)).toEqual(had)
+          const shared = sharedWith(machine.db, timeline)
           const upTo = Math.min(shared === null ? had.length : shared(1), had.length)
           expect(now.slice(0, upTo)).toEqual(had.slice(0, upTo))
         }
@@ -205,8 +205,8 @@ test('branches that stood in a setting come along', () => {
   )
   const sql = readFileSync(join(clusterMigrations, '0004_branches', 'migration.sql'), 'utf8')
   db.exec(sql.slice(sql.indexOf('INSERT INTO "branch"')))
-  expect(currentBranch(db)).toBe('3-c')
-  expect([1, 2, 3].map((no) => sharedWith(db, firstBranch)?.(no))).toEqual([7, 4, 0])
+  expect(currentTimeline(db)).toBe('3-c')
+  expect([1, 2, 3].map((no) => sharedWith(db, firstTimeline)?.(no))).toEqual([7, 4, 0])
   expect([1, 2, 3].map((no) => sharedWith(db, '2-b')?.(no))).toEqual([9, 4, 0])
   expect(db.prepare("SELECT count(*) FROM setting WHERE key = 'branches'").pluck().get()).toBe(0)
 })
@@ -217,8 +217,8 @@ test('a branch can begin with less than there is: where two states had parted be
   const [shared = 0, other = 0] = heads(machine)
   say(machine, 1, 5, 'only here')
   machine.db.exec('BEGIN')
-  beginForkedBranch(machine.db, { id: 'f-1', at: 9, shared: [[1, shared]] })
+  beginForkedTimeline(machine.db, { id: 'f-1', at: 9, shared: [[1, shared]] })
   machine.db.exec('COMMIT')
-  const fromFirst = sharedWith(machine.db, firstBranch)
+  const fromFirst = sharedWith(machine.db, firstTimeline)
   expect([fromFirst?.(1), fromFirst?.(2)]).toEqual([shared, other])
 })
