@@ -113,7 +113,7 @@ function readMigrations(file: string, folder: string): Migration[] {
 function pending(db: Database.Database, known: Migration[], allowNewer: boolean): Migration[] {
   const applied = readApplied(db).filter(({ name }) => !allowNewer || known.some((each) => each.name >= name))
   for (const row of applied) {
-    refuseUnfit(
+    refuseMismatch(
       db,
       row,
       known.find((migration) => migration.name === row.name),
@@ -143,7 +143,7 @@ function readApplied(db: Database.Database): Applied[] {
     .all()
 }
 
-function refuseUnfit(db: Database.Database, row: Applied, known: Migration | undefined): void {
+function refuseMismatch(db: Database.Database, row: Applied, known: Migration | undefined): void {
   if (known === undefined) {
     throw fault('newer', db, row.name, {
       what: `was written by a newer version of Holdfast (unknown migration ${row.name})`,

@@ -9,7 +9,7 @@ import { LinkNotice } from './connection-banner.tsx'
 import { LostNotice } from './lost-banner.tsx'
 import { NotConnectedBanner } from './not-connected-banner.tsx'
 import { OfflineNotices } from './offline-notices.tsx'
-import { SetAsideBanner } from './set-aside.tsx'
+import { UndeliveredBanner } from './undelivered.tsx'
 
 /** All notices of the chat. They are above every screen, so no panel can cover them. */
 export function ChatNotices() {
@@ -21,7 +21,7 @@ export function ChatNotices() {
         <>
           <LinkNotice />
           <LostNotice />
-          <SetAsideBanner />
+          <UndeliveredBanner />
           <OfflineNotices />
           {isPhone && <PhoneHint />}
         </>

@@ -133,7 +133,7 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
   undelivered: {
     summary: 'list, resend or discard your undelivered messages',
     aliases: ['set-aside'],
-    load: async () => (await import('./messages/set-aside.ts')).setAsideCommand(),
+    load: async () => (await import('./messages/undelivered.ts')).undeliveredCommand(),
   },
   search: {
     summary: 'search messages',

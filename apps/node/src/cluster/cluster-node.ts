@@ -45,8 +45,8 @@ import { LaterGeneration } from './recovery/later-generation.ts'
 import { newestAt } from './recovery/newest-at.ts'
 import { finishRecovery } from './recovery/pending-recovery.ts'
 import { bestFirst, Restorer } from './recovery/restorer.ts'
-import { setLeftMessagesAside } from './recovery/set-aside.ts'
 import { hearProofs } from './recovery/signed-generation.ts'
+import { storeUndeliveredMessages } from './recovery/undelivered.ts'
 
 const tickMs = 1000
 /** With only 1 other voter, etcd needs this node's own vote to remove it. The leader asks for that vote within seconds. */
@@ -72,7 +72,7 @@ export interface ClusterHooks {
   /** The cluster became writable or read-only. */
   writable: (writable: boolean, reason: Text | null) => void
   /** This node is not ready to serve clients, for the given reason. Null means that it is ready. */
-  unfit: (reason: Text | null) => void
+  notReady: (reason: Text | null) => void
 }
 
 /** A node's cluster membership: its log engine, its links to the other members, and the tasks that it runs as the leader. */
@@ -101,7 +101,7 @@ export class ClusterNode {
   private row: OwnRow | null = null
   private duties: LeaderTasks | null = null
   private core: Authority | null = null
-  private hooks: ClusterHooks = { writable: () => {}, unfit: () => {} }
+  private hooks: ClusterHooks = { writable: () => {}, notReady: () => {} }
   private readonly monitor = new Job({ name: 'member-monitor', everyMs: tickMs, run: () => this.tick() })
   private readonly record: Job
   private recoveryWritten = false
@@ -229,7 +229,7 @@ export class ClusterNode {
       clock,
       logger,
       holds: options.holds,
-      onLeftOut: () => this.hooks.unfit(this.unfitBecause),
+      onLeftOut: () => this.hooks.notReady(this.notReadyBecause),
       onRejoined: (newMembership) => {
         adoptMembership(folder, this.positions, newMembership)
         options.restart('rejoining the cluster after losing the Raft log')
@@ -281,7 +281,7 @@ export class ClusterNode {
   }
 
   /** Why this node is not ready to serve clients, in one line. Null if it is ready. */
-  get unfitBecause(): Text | null {
+  get notReadyBecause(): Text | null {
     if (this.fenced !== null) return this.fenced
     const state = this.log.ownState
     if (state === 'diverged')
@@ -319,7 +319,7 @@ export class ClusterNode {
       calls: core.nodeCalls.forMembers,
       streams: this.streams,
       snapshots: this.snapshots,
-      unfit: () => this.unfitBecause,
+      notReady: () => this.notReadyBecause,
       acceptChannel: (socket, from) => this.links.accept(socket, from.nodeId),
       logger,
     })
@@ -336,7 +336,7 @@ export class ClusterNode {
     this.generations.look()
     // A recovery continues without the other members.
     if (this.fenced === null) this.versions.start({ isAlone: this.o.membership.forceNew })
-    this.hooks.unfit(this.unfitBecause)
+    this.hooks.notReady(this.notReadyBecause)
     // The log may have become read-only before the hooks were registered.
     if (!this.log.writable) this.hooks.writable(false, this.log.reason)
   }
@@ -411,7 +411,7 @@ export class ClusterNode {
     if (this.fenced !== null) return
     this.fenced = reason
     this.o.logger.error(inEnglish(reason))
-    this.hooks.unfit(reason)
+    this.hooks.notReady(reason)
     void this.log.retire(reason, votesMs)
   }
 
@@ -455,18 +455,18 @@ export class ClusterNode {
   /** Keeps this node's row up to date, and records the events that occurred while the cluster was read-only. */
   private async announce(): Promise<void> {
     const { core, log, row } = this
-    if (core === null || row === null || !log.writable || this.unfitBecause !== null) return
+    if (core === null || row === null || !log.writable || this.notReadyBecause !== null) return
     if (!this.recoveryWritten) this.recoveryWritten = await finishRecovery(core, this)
     if (!this.divergenceNoted) {
       await noteDivergence(core)
-      await setLeftMessagesAside(core)
+      await storeUndeliveredMessages(core)
     }
     this.divergenceNoted = true
     await row.update()
   }
 
   private restore(reason: string): void {
-    this.hooks.unfit(this.unfitBecause)
+    this.hooks.notReady(this.notReadyBecause)
     void this.restorer.start(reason)
   }
 

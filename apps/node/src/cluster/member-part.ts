@@ -20,7 +20,7 @@ export function standingOf(cluster: ClusterNode): Standing {
     isGateway: false,
     leads: () => cluster.log.leads,
     readOnly: () => (cluster.log.writable ? null : (cluster.log.reason ?? msg`The cluster is read-only.`)),
-    unfit: () => cluster.unfitBecause,
+    notReady: () => cluster.notReadyBecause,
     isRemoved: () => cluster.isRemoved,
     leader: () => cluster.leader()?.id ?? null,
     voters: () => cluster.voterCount,
@@ -62,7 +62,7 @@ export class MemberPart implements Part {
       core,
       {
         writable: (writable, reason) => this.#quorumChanged(writable, reason),
-        unfit: (reason) => this.#fitnessChanged(reason),
+        notReady: (reason) => this.#fitnessChanged(reason),
       },
       httpsPort(),
     )
@@ -74,7 +74,7 @@ export class MemberPart implements Part {
 
   status(): Partial<Status> {
     const { cluster, core } = this.#o
-    const reason = cluster.unfitBecause ?? cluster.versions.waitsBecause ?? core.holds.reason
+    const reason = cluster.notReadyBecause ?? cluster.versions.waitsBecause ?? core.holds.reason
     return {
       unready: reason === null ? null : { reason: inEnglish(reason) },
       readOnly: cluster.log.reason && inEnglish(cluster.log.reason),

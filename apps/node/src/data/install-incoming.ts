@@ -126,11 +126,11 @@ async function alignAudit(
   const folder = join(dataFolder, 'audit')
   if (!existsSync(folder) || (await continues(folder, join(dataFolder, 'cluster.db')))) return null
   const stamp = new Date(ready.receivedAt).toISOString().replaceAll(/[-:]|\.\d+/g, '')
-  let aside = join(dataFolder, `audit-replaced-${stamp}`)
-  for (let n = 2; existsSync(aside); n++) aside = join(dataFolder, `audit-replaced-${stamp}-${n}`)
-  await steps.rename(folder, aside)
+  let replaced = join(dataFolder, `audit-replaced-${stamp}`)
+  for (let n = 2; existsSync(replaced); n++) replaced = join(dataFolder, `audit-replaced-${stamp}-${n}`)
+  await steps.rename(folder, replaced)
   await steps.syncFolder(dataFolder)
-  return aside
+  return replaced
 }
 
 async function continues(folder: string, database: string): Promise<boolean> {

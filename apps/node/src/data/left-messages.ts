@@ -10,7 +10,7 @@ import { OpenError, openDatabase, type Row } from '@holdfast/db'
 import Database from 'better-sqlite3'
 import { appendUnreturned, type UnreturnedLine } from '../edge/outbox/undelivered-file.ts'
 import type { FileSteps } from '../peer/file-steps.ts'
-import { type LeftMessage, undeliveredContent } from '../state/apply/set-aside.ts'
+import { type LeftMessage, undeliveredContent } from '../state/apply/undelivered.ts'
 import { messageKey } from '../state/keys.ts'
 import { filesOf, type RolledBackRow, rolledBackOperation } from '../state/operations/rolled-back.ts'
 

@@ -34,7 +34,7 @@ export interface Standing {
   /** Why nothing can be changed now, in one line; null: it can. */
   readOnly(): Text | null
   /** Why this process must not serve, in one line; null: it may. */
-  unfit(): Text | null
+  notReady(): Text | null
   /** Whether this node was removed from its facility, so that nothing on its disk will be delivered. */
   isRemoved(): boolean
   /** Id of the node that leads; null while none does, and on a single node. */
@@ -57,7 +57,7 @@ export const singleStanding = (holds: Holds): Standing => ({
   isGateway: false,
   leads: () => true,
   readOnly: () => holds.reason,
-  unfit: () => null,
+  notReady: () => null,
   isRemoved: () => false,
   leader: () => null,
   voters: () => null,
@@ -73,7 +73,7 @@ export const workerStanding = ({ peers }: Pick<WorkerLog, 'peers'>): Standing =>
   isGateway: false,
   leads: () => true,
   readOnly: () => null,
-  unfit: () => null,
+  notReady: () => null,
   isRemoved: () => false,
   leader: () => null,
   voters: () => null,
@@ -90,7 +90,7 @@ export const edgeStanding = (remoteCore: RemoteCore & Pick<EdgeLog, 'peers'>): S
   leads: () => false,
   readOnly: () => remoteCore.state.refused,
   // A removed node learns of no revocation, so it must not serve its replica.
-  unfit: () => remoteCore.state.refused,
+  notReady: () => remoteCore.state.refused,
   isRemoved: () => remoteCore.state.refused !== null,
   leader: () => null,
   voters: () => null,
@@ -121,6 +121,6 @@ export function gatewayStanding(
     ...edgeStanding(remoteCore),
     isGateway: true,
     readOnly: () => why(0) ?? coreReadOnly(),
-    unfit: () => why(gatewayGraceMs),
+    notReady: () => why(gatewayGraceMs),
   }
 }

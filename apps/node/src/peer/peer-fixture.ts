@@ -83,7 +83,7 @@ export class TestPeer implements AsyncDisposable {
       calls: {},
       streams: {},
       snapshots: noSnapshots,
-      unfit: () => null,
+      notReady: () => null,
       acceptChannel: (socket, from) => this.links.accept(socket, from.nodeId),
       ...overrides.server,
     })

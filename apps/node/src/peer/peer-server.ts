@@ -77,7 +77,7 @@ export interface PeerServerOptions {
   streams: Readonly<Record<string, PeerStream>>
   snapshots: SnapshotSource
   /** Why this node's state is not to be copied, in one line; null: it may be. */
-  unfit: () => Text | null
+  notReady: () => Text | null
   /** Takes over the channel that a member opened. */
   acceptChannel: (socket: WebSocket, from: PeerCaller) => void
   logger: Logger
@@ -276,11 +276,11 @@ export class PeerServer implements AsyncDisposable {
   }
 
   async #route(request: IncomingMessage, response: ServerResponse, caller: PeerCaller): Promise<void> {
-    const { status, snapshots, generation, snapshotStallMs, unfit } = this.#options
+    const { status, snapshots, generation, snapshotStallMs, notReady } = this.#options
     const route = `${request.method} ${request.url}`
     if (route === `GET ${peerPaths.status}`) answer(response, await status())
     else if (route === `GET ${peerPaths.snapshot}`) {
-      const why = unfit()
+      const why = notReady()
       if (why !== null) throw new HoldfastError('no-quorum', why)
       await sendSnapshot(snapshots, response, {
         generation: generation(),

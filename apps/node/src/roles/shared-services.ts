@@ -108,7 +108,7 @@ export function sharedServices(
   const overview = new Overview({ ...core, config, standing, parts, httpsPort, presence })
   const trial = new Trial()
   /** The one check of whether clients may come in; every way in asks it. */
-  const closed = () => standing.unfit() ?? trial.closed
+  const closed = () => standing.notReady() ?? trial.closed
   const heartbeats: Heartbeats = new Heartbeats({
     ...core,
     standing,

@@ -9,6 +9,7 @@ import { backupHandlers } from './apply/backup.ts'
 import { backupTargetHandlers } from './apply/backup-target.ts'
 import { caHandlers } from './apply/ca.ts'
 import { channelHandlers } from './apply/channels.ts'
+import { historyHandlers } from './apply/closed-history.ts'
 import { clusterHandlers } from './apply/cluster.ts'
 import { copyHandlers } from './apply/copies.ts'
 import { defaultChannelHandlers } from './apply/default-channels.ts'
@@ -29,14 +30,12 @@ import { messageHandlers } from './apply/messages.ts'
 import { noticeHandlers } from './apply/notices.ts'
 import { oidcHandlers } from './apply/oidc.ts'
 import { pagerHandlers } from './apply/pagers.ts'
-import { pastHandlers } from './apply/past.ts'
 import { personHandlers } from './apply/people.ts'
 import { preferenceHandlers } from './apply/preferences.ts'
 import { profileHandlers } from './apply/profiles.ts'
 import { referenceHandlers } from './apply/references.ts'
 import { restartHandlers } from './apply/restart.ts'
 import { rotationHandlers } from './apply/rotation.ts'
-import { setAsideHandlers } from './apply/set-aside.ts'
 import { settingsHandlers } from './apply/settings.ts'
 import { sharedAddressHandlers } from './apply/shared-address.ts'
 import { siteCertificateHandlers } from './apply/site-certificate.ts'
@@ -45,13 +44,14 @@ import { sourceRuleHandlers } from './apply/source-rules.ts'
 import { timeHandlers } from './apply/time.ts'
 import { tokenHandlers } from './apply/tokens.ts'
 import { topologyHandlers } from './apply/topology.ts'
+import { undeliveredHandlers } from './apply/undelivered.ts'
 import { rolloutHandlers } from './apply/updates.ts'
 import { wentBackHandlers } from './apply/went-back.ts'
 import type { Handler, Handling } from './applying.ts'
 
 const table = {
   ...personHandlers,
-  ...pastHandlers,
+  ...historyHandlers,
   ...groupHandlers,
   ...identityHandlers,
   ...ldapHandlers,
@@ -75,7 +75,7 @@ const table = {
   ...alarmTimelineHandlers,
   ...preferenceHandlers,
   ...fileHandlers,
-  ...setAsideHandlers,
+  ...undeliveredHandlers,
   ...referenceHandlers,
   ...deviceHandlers,
   ...pagerHandlers,

@@ -34,7 +34,7 @@ async function leave(client: RawClient, channel: string, body: string): Promise<
 }
 
 /** The texts, sorted, as soon as there are so many. */
-const setAsideOf = ({ api }: Person, many: number): Promise<string[]> =>
+const undeliveredOf = ({ api }: Person, many: number): Promise<string[]> =>
   eventually('messages are set aside', async () => {
     const all = await api.messages.setAside.query()
     return all.length >= many && all.map(({ body }) => body).toSorted()
@@ -181,7 +181,7 @@ test('after ninety days away an edge node goes on, and what waited in a session 
   const anna = await core.signIn('anna')
   await anna.api.messages.post.mutate({ channel, text: 'meanwhile' })
   edge.line.repair()
-  expect(await setAsideOf(anna, 1)).toEqual(['long ago'])
+  expect(await undeliveredOf(anna, 1)).toEqual(['long ago'])
   await expectMerged(core, edge, channel)
 })
 
@@ -205,7 +205,7 @@ test('regression: what home has revoked meanwhile wins over what waits, also whe
   edge.line.repair()
   await own.next('entry', ({ body }) => body === 'of anna')
   expect(await allAt(core, anna, channel)).toEqual(['of anna'])
-  expect(await setAsideOf(anna, 1)).toEqual(['of a thief'])
+  expect(await undeliveredOf(anna, 1)).toEqual(['of a thief'])
   await own.next('pending', ({ body, refused }) => body === 'of ben' && refused === true)
   expect(await auditEvents()).toBe(earlierEvents + 2)
 })
@@ -263,7 +263,7 @@ test('regression: a home that is restored from a backup gives back what a site w
   await restored.owner.api.channels.direct.mutate({ person: eli.id })
   await restored.owner.api.messages.post.mutate({ channel, text: 'restored' })
   edge.line.repair()
-  expect(await setAsideOf(await restored.signIn(anna.name), 4)).toEqual([
+  expect(await undeliveredOf(await restored.signIn(anna.name), 4)).toEqual([
     'after the backup',
     'edited',
     'in a later channel',

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import Database from 'better-sqlite3'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { undeliveredFilesSql } from '../../src/state/apply/set-aside.ts'
+import { undeliveredFilesSql } from '../../src/state/apply/undelivered.ts'
 import { cutLink, startEdge, type TestEdge } from '../edge-harness.ts'
 import { ask, upload } from '../file-client.ts'
 import { eventually, type Person, startNode, type TestNode } from '../harness.ts'

@@ -135,9 +135,10 @@ export class Inbox {
   #deliver(entry: Entry): Promise<void> | undefined {
     const pending = this.#parts.events.emit('entry', entry, this.#parts.events.failed)
     if (this.#options.markDelivered === false) return pending
-    const { past } = this.#positions
+    const { incompleteTimelines: past } = this.#positions
     const mark = (): undefined => {
-      if (past === this.#positions.past) this.#parts.receipts.note(entry.channel, { delivered: entry.seq })
+      if (past === this.#positions.incompleteTimelines)
+        this.#parts.receipts.note(entry.channel, { delivered: entry.seq })
     }
     return pending ? pending.then(mark) : mark()
   }

@@ -26,7 +26,7 @@ export class Positions {
   #hasBegun: boolean
   readonly #started = new Set<string>()
   /** Another number when places may have been taken back. */
-  past = 0
+  incompleteTimelines = 0
 
   constructor(options: Pick<ClientOptions, 'since' | 'branch' | 'begin'>) {
     this.#begin = options.begin
@@ -75,7 +75,7 @@ export class Positions {
     const shared = new Map(channels.map(({ id, shared: upTo = 0 }) => [id, upTo]))
     const whole = isWhole === true
     const undone: Gap[] = []
-    if (!whole) this.past += 1
+    if (!whole) this.incompleteTimelines += 1
     if (whole) return { branch: timeline, previous, whole, shared, undone }
     const since: Record<string, number> = {}
     for (const [channel, to] of Object.entries(this.#since)) {

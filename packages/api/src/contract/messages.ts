@@ -194,13 +194,13 @@ export interface SettleResult {
 }
 
 /** `body` is empty unless the caller may read the channel. */
-export interface ProgramUndeliveredView extends SetAsideView {
+export interface ProgramUndeliveredView extends UndeliveredView {
   /** The program's name. */
   program: string
 }
 
 /** A message of the caller that a node had acknowledged and that the facility does not have. */
-export interface SetAsideView {
+export interface UndeliveredView {
   /** The sender's own id for it. */
   id: string
   /** Title of its channel; null: it is not known. */
@@ -256,7 +256,7 @@ export interface MessagesApi {
   export(value: MessagesExport, caller: Caller): Promise<ExportView>
   pin(value: MessagePin, caller: Caller): Promise<void>
   setQuietHours(value: QuietHoursInput, caller: Caller): Promise<ZoneWarning>
-  setAside(caller: Caller): Promise<SetAsideView[]>
+  setAside(caller: Caller): Promise<UndeliveredView[]>
   settle(value: MessageSettle, caller: Caller): Promise<SettleResult>
   /** The undelivered messages of programs, oldest first. */
   undeliveredOfPrograms(value: ProgramFilter, caller: Caller): Promise<ProgramUndeliveredView[]>

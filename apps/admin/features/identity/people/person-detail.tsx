@@ -18,7 +18,7 @@ import { TargetHistory } from '../../audit/log/target-history.tsx'
 import { platformOf } from '../../devices/registry/platform-of.ts'
 import { factorTitles } from '../factors/factor-titles.ts'
 import { sourceText } from '../identities/providers.ts'
-import { ClosedPast } from './closed-past.tsx'
+import { ClosedHistory } from './closed-history.tsx'
 import { PersonIdentities } from './identities/person-identities.tsx'
 import { PersonProfile } from './person-profile.tsx'
 
@@ -70,7 +70,7 @@ export function PersonDetailView({ person }: { person: PersonDetail }) {
           { term: t`Second factor`, value: person.factors.map((kind) => factorTitles[kind]).join(', ') },
           {
             term: t`Older messages`,
-            value: person.pastClosedAt !== null && <ClosedPast person={person} />,
+            value: person.pastClosedAt !== null && <ClosedHistory person={person} />,
           },
           { term: t`Last seen`, value: <RelativeTime at={person.lastSeenAt} /> },
           { term: t`Added`, value: <RelativeTime at={person.createdAt} /> },

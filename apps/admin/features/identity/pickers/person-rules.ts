@@ -83,7 +83,7 @@ export function personActions(
 
 export type BulkPersonAction = Extract<PersonAction, 'suspend' | 'resume' | 'unlock' | 'endSessions'>
 
-const unfitReasons: Record<BulkPersonAction, string> = {
+const ineligibleReasons: Record<BulkPersonAction, string> = {
   suspend: t`The account is already suspended.`,
   resume: t`The account is not suspended.`,
   unlock: t`The account is not locked out.`,
@@ -97,7 +97,7 @@ export function skipReason(actor: Actor, person: Subject, action: BulkPersonActi
   const refusal = refusalOf(action, actor, person)
   if (refusal?.code === 'forbidden') return t`Your role cannot manage this account.`
   if (refusal !== null && person.isBuiltIn && action === 'suspend') return t`This is a built-in program.`
-  return refusal === null && isUseful[action](person, false, []) ? null : unfitReasons[action]
+  return refusal === null && isUseful[action](person, false, []) ? null : ineligibleReasons[action]
 }
 
 /** Of people who were found by a part of their name, those first of whom a name begins with it. */

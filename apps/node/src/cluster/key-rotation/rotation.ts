@@ -34,7 +34,7 @@ export class InterconnectRotation implements Part {
   }
 
   async #look(): Promise<void> {
-    if (this.#cluster.unfitBecause !== null) return
+    if (this.#cluster.notReadyBecause !== null) return
     await this.#member.look()
     if (this.#cluster.log.leads) await this.#leader.look()
     this.#tell()

@@ -53,7 +53,7 @@ export async function recoveryPlan(core: Authority, cluster: ClusterNode): Promi
   const lost = others.filter((o) => !o.reachable).length
   const whyNot = log.writable
     ? msg`The cluster has a quorum; no recovery is needed.`
-    : (cluster.unfitBecause ?? whyNotHere(own, others))
+    : (cluster.notReadyBecause ?? whyNotHere(own, others))
   return {
     facility: core.directory.settings.get('facility'),
     index: log.index,

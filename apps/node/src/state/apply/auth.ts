@@ -7,8 +7,8 @@ import { tell } from '../notices.ts'
 import { isPagerSession } from '../pager-session.ts'
 import { sessionLife } from '../session-life.ts'
 import type { Setting, SettingValue } from '../settings/table.ts'
+import { askForPassword, passwordChosen } from './closed-history.ts'
 import { dropGivenPowers } from './given-powers.ts'
-import { askForPassword, passwordChosen } from './past.ts'
 import { endSessions, insertPerson, type PersonAddPayload, personOf } from './people.ts'
 import {
   forgetBrowsers,

@@ -11,8 +11,8 @@ import { type Applying, type Handler, type Handlers, refuse } from '../applying.
 import type { Actor } from '../commands.ts'
 import type { DeviceRecord } from '../directory.ts'
 import { tell } from '../notices.ts'
+import { countDevicesFromNow } from './closed-history.ts'
 import { recordConnections } from './device-connections.ts'
-import { countDevicesFromNow } from './past.ts'
 import { personOf } from './people.ts'
 import { demandSession, noteShown, revokeDevice } from './session-locations.ts'
 

@@ -13,7 +13,7 @@ import { storeSetting } from '../store-setting.ts'
 import { scrubExpiredFiles } from './erased-files.ts'
 import { addedNoticeSql, parseAddedNotice } from './members.ts'
 import { followErasure, rewriteText } from './references.ts'
-import { withoutErasedPeople } from './set-aside.ts'
+import { withoutErasedPeople } from './undelivered.ts'
 
 /** A display name, and the audit events between which the person had it. */
 interface HeldName {

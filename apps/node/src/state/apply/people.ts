@@ -24,13 +24,13 @@ import { isPagerSession } from '../pager-session.ts'
 import { dropProfile } from '../profiles.ts'
 import { deleteSetting } from '../store-setting.ts'
 import { closeCompleteAlarms } from './alarms.ts'
+import { closeHistory, passwordChosen } from './closed-history.ts'
 import { joinDefaultChannels } from './default-channels.ts'
 import { dropConnectionRecords } from './device-connections.ts'
 import { scrubNames } from './erased-names.ts'
 import { eraseFilesOf } from './files.ts'
 import { dropGivenPowers } from './given-powers.ts'
 import { demandStaffScope } from './grant-scope.ts'
-import { closePast, passwordChosen } from './past.ts'
 import { dropPreferences } from './preferences.ts'
 import {
   demandSession,
@@ -39,7 +39,7 @@ import {
   removeSession,
   revokePagersOf,
 } from './session-locations.ts'
-import { dropSetAside } from './set-aside.ts'
+import { dropUndelivered } from './undelivered.ts'
 
 export interface PersonAddPayload {
   id: string
@@ -261,7 +261,7 @@ const erase: Handler<{ id: string }> = (applying, { id }, actor) => {
   applying.run('DELETE FROM closed_past WHERE personId = ?', id)
   applying.run('DELETE FROM recovery_code WHERE personId = ?', id)
   dropGivenPowers(applying, person)
-  dropSetAside(applying, id)
+  dropUndelivered(applying, id)
   dropPreferences(applying, id)
   deleteSetting(applying, `snmp.user.${id}`)
   deleteSetting(applying, `program.channels.${id}`)
@@ -323,7 +323,7 @@ const setPassword: Handler<{
   refuseProviderAccount(person)
   demandSession(applying, p.keepSession)
   const mustChange = actor.id === p.id ? p.mustChange : setByAnother(applying, person, actor)
-  if (actor.id !== p.id) closePast(applying, person, actor)
+  if (actor.id !== p.id) closeHistory(applying, person, actor)
   applying.run(
     'UPDATE person SET passwordHash = ?, mustChange = ?, failedLogins = 0, lockedUntil = 0, updatedAt = ? WHERE id = ?',
     p.passwordHash,

@@ -19,7 +19,7 @@ import { copiesOf, dropReferences, entriesNaming, storeReferences } from '../ref
 import { fitted, quotesText } from '../references/text-parts.ts'
 import { cancelAlarmOf } from './alarms.ts'
 import { append } from './entries.ts'
-import { dropUndeliveredCopies } from './set-aside.ts'
+import { dropUndeliveredCopies } from './undelivered.ts'
 
 type EntryRow = Row<'message', 'key' | 'sender' | 'target' | 'body' | 'files' | 'data'>
 type Content = Pick<EntryRow, 'body' | 'data'>

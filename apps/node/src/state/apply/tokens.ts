@@ -21,8 +21,8 @@ import { endless } from '../session-life.ts'
 import { type StoredSnmpUser, snmpUserOf } from '../snmp-user.ts'
 import { deleteSetting, storeSetting } from '../store-setting.ts'
 import { addMembers, groupLike, setMemberRole } from './channels.ts'
+import { closeHistory } from './closed-history.ts'
 import { demandManager } from './members.ts'
-import { closePast } from './past.ts'
 import { addPerson, demandRank, personOf } from './people.ts'
 import { removeSession } from './session-locations.ts'
 
@@ -124,7 +124,7 @@ function deliverFromNow(applying: Applying, channelId: string, personId: string)
 const rotate: Handler<{ program: string; token: NewToken; overlapMs: number }> = (applying, p, actor) => {
   demandProgramManager(applying, actor)
   const program = programOf(applying, p.program)
-  closePast(applying, program, actor)
+  closeHistory(applying, program, actor)
   const until = applying.at + Math.max(0, p.overlapMs)
   for (const { id, expiresAt } of tokensOf(applying, program)) {
     if (until <= applying.at) removeSession(applying, id)

@@ -4,7 +4,7 @@ import type { AlertConfig, AlertList } from '@holdfast/api/contract/alerts'
 import type { BackupTargetStatus } from '@holdfast/api/contract/backup-target'
 import type { CertificateStatus } from '@holdfast/api/contract/certificate'
 import type { ChannelDetail } from '@holdfast/api/contract/channels'
-import type { SetAsideView } from '@holdfast/api/contract/messages'
+import type { UndeliveredView } from '@holdfast/api/contract/messages'
 import type { NodeConfigView } from '@holdfast/api/contract/node-config'
 import type { ChartsView } from '@holdfast/api/contract/node-status'
 import { expect } from 'vitest'
@@ -110,7 +110,7 @@ export async function checkMemberships(facility: OpenedFixture): Promise<void> {
 }
 
 export async function checkUndelivered(facility: OpenedFixture): Promise<void> {
-  const undelivered = () => facility.query<SetAsideView[]>('messages.setAside', undefined, 'ben')
+  const undelivered = () => facility.query<UndeliveredView[]>('messages.setAside', undefined, 'ben')
   await facility.mutate('channels.addMembers', {
     id: await facility.channelId('site-closing'),
     members: ['ben'],

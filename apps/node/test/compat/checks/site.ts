@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { CertificateStatus } from '@holdfast/api/contract/certificate'
 import type { DutyRoleView } from '@holdfast/api/contract/duty'
-import type { SetAsideView } from '@holdfast/api/contract/messages'
+import type { UndeliveredView } from '@holdfast/api/contract/messages'
 import { expect } from 'vitest'
 import type { SiteManifest } from '../fixture.ts'
 import { type FixtureNode, runJson } from '../fixture-node.ts'
@@ -78,7 +78,7 @@ export async function checkSiteDelivered(
   ])
   await expect
     .poll(async () =>
-      (await core.query<SetAsideView[]>('messages.setAside', undefined, 'ben')).map(({ body }) => body),
+      (await core.query<UndeliveredView[]>('messages.setAside', undefined, 'ben')).map(({ body }) => body),
     )
     .toEqual(['**Undelivered**', 'Undelivered alarm', 'Undelivered edit', 'Rejected after the update'])
   if (core.isAtLeast('0.4.0')) await checkSiteDuty(core)

@@ -63,7 +63,7 @@ async function runtime() {
       proposer: {
         propose: async (name, actor, payload) => apply([commandTypes.control, name, actor, payload]),
       },
-      standing: { remoteCore: null, leads: () => true, readOnly: () => null, unfit: () => null },
+      standing: { remoteCore: null, leads: () => true, readOnly: () => null, notReady: () => null },
     }
     const board = new AlarmBoard(options)
     const [escalator, reopener, checker] = [Escalator, Reopener, AlarmAlerts].map(

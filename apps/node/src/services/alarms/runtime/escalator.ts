@@ -37,7 +37,7 @@ export interface EscalatorOptions {
   conversations: Pick<Conversations, 'send'>
   log: Pick<Log, 'readIndex'>
   proposer: Pick<Proposer, 'propose'>
-  standing: Pick<Standing, 'remoteCore' | 'leads' | 'readOnly' | 'unfit'>
+  standing: Pick<Standing, 'remoteCore' | 'leads' | 'readOnly' | 'notReady'>
   clock: Pick<Clock, 'monotonic'>
   logger: Logger
 }
@@ -94,7 +94,7 @@ export class Escalator {
   /** @throws HoldfastError after checking every due alarm, while a step cannot be posted */
   check(): void {
     const { board, standing } = this.#o
-    const outage = standing.readOnly() ?? standing.unfit()
+    const outage = standing.readOnly() ?? standing.notReady()
     const pass: Pass = { plan: new EscalationPlan(this.#o), outage, expired: [] }
     this.#agenda.run([board.version, outage === null, standing.leads()], (id) => {
       const current = board.open.get(id)

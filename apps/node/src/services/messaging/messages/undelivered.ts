@@ -6,8 +6,8 @@ import { limits } from '@holdfast/api/contract/limits'
 import type {
   MessageSettle,
   ProgramUndeliveredView,
-  SetAsideView,
   SettleResult,
+  UndeliveredView,
 } from '@holdfast/api/contract/messages'
 import { priorities } from '@holdfast/api/contract/names'
 import type { OperationFrame } from '@holdfast/api/contract/operations'
@@ -18,7 +18,7 @@ import type { Proposer } from '../../../log/proposer.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { isReadable, usesSql } from '../../../state/apply/files.ts'
 import { timeAtSql } from '../../../state/apply/messages.ts'
-import { wasSetAsideSql } from '../../../state/apply/set-aside.ts'
+import { wasUndeliveredSql } from '../../../state/apply/undelivered.ts'
 import { callerActor } from '../../../state/commands.ts'
 import { firstReadable, isMember, may, mayRead } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
@@ -56,7 +56,7 @@ export class Undelivered {
     this.#o = options
   }
 
-  own(caller: Caller): SetAsideView[] {
+  own(caller: Caller): UndeliveredView[] {
     const { directory, views } = this.#o
     demandDevice(directory, caller)
     const addressee = addresseesOf(directory, caller.personId)
@@ -161,7 +161,7 @@ export class Undelivered {
     const { no: channelNo = 0, head = 0 } = directory.channels.get(channelId) ?? {}
     const fromKey = messageKey(channelNo, fromSeq ?? Math.max(0, head - searchedEntries))
     const senderNo = this.#person(personId).no
-    const wasUndelivered = db.prepare(wasSetAsideSql)
+    const wasUndelivered = db.prepare(wasUndeliveredSql)
     return db
       .prepare(
         `SELECT clientId FROM message WHERE key >= ? AND key < ? AND +sender = ? AND kind = 0
@@ -196,7 +196,7 @@ export class Undelivered {
     }
   }
 
-  #view(row: Row, channelTitle: string | null = null): SetAsideView {
+  #view(row: Row, channelTitle: string | null = null): UndeliveredView {
     const { id, body, at, node } = row
     const { t, ack, allClear } = JSON.parse(row.operation ?? '{}')
     const kind = t === 'edit' ? 'edit' : allClear ? 'all-clear' : ack ? 'alarm' : 'message'

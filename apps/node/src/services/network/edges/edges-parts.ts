@@ -21,9 +21,9 @@ export function edgesParts(o: Options): { edges: EdgeLinks; topology: Topology }
   const edges = new EdgeLinks({
     ...o,
     topology,
-    readOnly: () => standing.unfit() ?? standing.readOnly(),
+    readOnly: () => standing.notReady() ?? standing.readOnly(),
     isReadOnlyMember: () =>
-      standing.mode === 'cluster' && standing.unfit() === null && standing.readOnly() !== null,
+      standing.mode === 'cluster' && standing.notReady() === null && standing.readOnly() !== null,
   })
   return { edges, topology }
 }

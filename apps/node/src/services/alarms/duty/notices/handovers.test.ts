@@ -41,7 +41,7 @@ function facility() {
   const options = {
     ...{ directory, db, clock, remoteCore: null, conversations: { send } },
     roster: new Roster({ directory, db, clock, remoteCore: null }),
-    standing: { leads: () => true, readOnly: () => null, unfit: () => null },
+    standing: { leads: () => true, readOnly: () => null, notReady: () => null },
     proposer: { propose: async (name, actor, payload) => control(name, payload, actor) },
   }
   /** Starts a leader, and runs each of its jobs twice. */

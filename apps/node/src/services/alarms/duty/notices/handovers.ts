@@ -42,7 +42,7 @@ const siteRecordKey = 'duty-holders'
 export interface HandoversOptions extends NoticeSenderOptions {
   roster: Roster
   clock: Pick<Clock, 'now' | 'monotonic'>
-  standing: Pick<Standing, 'leads' | 'readOnly' | 'unfit'>
+  standing: Pick<Standing, 'leads' | 'readOnly' | 'notReady'>
   values: Pick<NodeValues, 'read' | 'note' | 'forget'>
   presence: Pick<Presence, 'reachOf'>
 }
@@ -110,7 +110,7 @@ export class Handovers implements Part {
       else if (remoteCore.state.isLive && values.read(siteRecordKey) !== null) values.forget(siteRecordKey)
       return
     }
-    if ((standing.readOnly() ?? standing.unfit()) !== null) return
+    if ((standing.readOnly() ?? standing.notReady()) !== null) return
     const ids = new Set([
       ...directory.settings.get('duty.roles'),
       ...recordedRoleIds(directory.settings.keys()),

@@ -1,7 +1,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { expect, test } from 'vitest'
 import type { Answer, EdgeFrame } from '../../../../edge/link/protocol.ts'
-import type { LeftMessage } from '../../../../state/apply/set-aside.ts'
+import type { LeftMessage } from '../../../../state/apply/undelivered.ts'
 import { idOf, TestMachine } from '../../../../state/machine-fixture.ts'
 import type { SessionGuard } from '../../../identity/auth/session-guard.ts'
 import type { Conversations } from '../../../messaging/messages/conversations.ts'
@@ -26,7 +26,7 @@ test('what still waited at an edge node that was removed is set aside for who wr
     authenticateAtEdge: async () => ({ personId: anna, sessionId: idOf('s', 1) }),
     judge: () => null,
   }
-  const setAside: LeftMessage[] = []
+  const undelivered: LeftMessage[] = []
   const ended: string[] = []
   const forwardedWrites = new ForwardedWrites({
     ...{ edge: 1, remote: 'courier', directory, log: { admit: () => {} } },
@@ -36,10 +36,10 @@ test('what still waited at an edge node that was removed is set aside for who wr
     conversations: { sentBefore: () => null } as unknown as Conversations,
     clock: { now: () => 0 },
     wasThere: () => false,
-    wasSetAside: () => false,
+    wasUndelivered: () => false,
     openDirect: async () => {},
-    setAside: async (message) => {
-      setAside.push(message)
+    storeUndelivered: async (message) => {
+      undelivered.push(message)
     },
   })
   const message = (channelNo: number, personNo: number, id: string) => [
@@ -71,7 +71,7 @@ test('what still waited at an edge node that was removed is set aside for who wr
   ])
   expect(ended).toEqual([idOf('s', 1)])
   // An edge node learns by no number what a channel is called that its people are not in.
-  expect(setAside.map(({ id, channel, reason }) => [id, channel, reason])).toEqual([
+  expect(undelivered.map(({ id, channel, reason }) => [id, channel, reason])).toEqual([
     ['kept', idOf('c', 1), 'The edge node was removed before this message reached the core.'],
     ['guessed', '', 'The edge node was removed before this message reached the core.'],
     [

@@ -214,21 +214,21 @@ test('an edge gets what is set aside for the people who have signed in there, un
   })
   using edge = new TestEdge(core)
   // Person 2 has session 1.
-  const setAside = (person: number, id: string) => {
+  const undelivered = (person: number, id: string) => {
     const message = { from: idOf('p', person), channel: idOf('c', 1), id, body: id, priority: 0, at: 5 }
     core.control('message.setAside', { node: 'far', messages: [{ ...message, reason: 'gone' }] })
   }
   const held = () =>
     rows(edge.machine, 'SELECT clientId FROM set_aside WHERE reason IS NOT NULL ORDER BY clientId').flat()
-  setAside(2, 'before')
-  setAside(3, 'of somebody else')
+  undelivered(2, 'before')
+  undelivered(3, 'of somebody else')
   edge.follow(100)
   expect(held()).toEqual([])
   core.apply([
     [4, 'edge.shown', { id: 'system', name: 'system', remote: '' }, { edge: edgeId, session: idOf('s', 1) }],
   ])
   edge.follow(100)
-  setAside(2, 'later')
+  undelivered(2, 'later')
   edge.follow(100)
   expect(held()).toEqual(['before', 'later'])
   edge.cut()

@@ -146,7 +146,7 @@ export class Replicator {
       for (const personId of this.#people) this.#due.push(...feed.recordsOf('siteUsers', personId))
     this.#first = {
       ...(!isKnown && { all: version, copiedFor: position.edgeVersion }),
-      ...this.#pastOf(position),
+      ...this.#historyOf(position),
     }
     if (!isKnown)
       for (const channel of directory.channels.values()) if (this.has(channel.no)) this.#copyAlarms(channel)
@@ -446,7 +446,7 @@ export class Replicator {
   }
 
   /** The branches that the edge lacks, and what it has that is no more. What it claims to have gives it no right to anything. */
-  #pastOf(position: ReplicaPosition): Pick<StateFrame, 'branches' | 'back' | 'edgeNo' | 'records'> {
+  #historyOf(position: ReplicaPosition): Pick<StateFrame, 'branches' | 'back' | 'edgeNo' | 'records'> {
     const { feed, directory } = this.#o
     const { branch: timeline, heads, newest, left } = position
     const shared = feed.sharedWith(timeline)

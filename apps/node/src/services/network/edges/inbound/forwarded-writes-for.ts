@@ -4,7 +4,7 @@ import type Database from 'better-sqlite3'
 import { entryNameSql, unreturnedFile } from '../../../../edge/link/protocol.ts'
 import type { Proposer } from '../../../../log/proposer.ts'
 import { wasShownOn } from '../../../../state/apply/session-locations.ts'
-import { wasSetAsideSql } from '../../../../state/apply/set-aside.ts'
+import { wasUndeliveredSql } from '../../../../state/apply/undelivered.ts'
 import { systemActor } from '../../../../state/commands.ts'
 import type { EdgeRecord } from '../../../../state/directory.ts'
 import { messageKey } from '../../../../state/keys.ts'
@@ -35,7 +35,7 @@ export function forwardedWritesFor(
   } & Partial<Pick<ForwardedWritesOptions, 'has' | 'firstHead' | 'isRemoved' | 'isGateway'>>,
 ): ForwardedWrites {
   const known = db.prepare('SELECT 1 FROM edge_person WHERE edgeId = ? AND personId = ?')
-  const before = db.prepare(wasSetAsideSql)
+  const before = db.prepare(wasUndeliveredSql)
   const name = db.prepare<[number], string>(entryNameSql).pluck()
   const actorOf = (id: string) => ({ id, name: directory.people.get(id)?.name ?? '', remote })
   let hasUnknown = false
@@ -80,8 +80,8 @@ export function forwardedWritesFor(
         hasUnknown = false
       })
     },
-    wasSetAside: (from, id) => before.get({ from, id }) !== undefined,
-    setAside: async (message) => {
+    wasUndelivered: (from, id) => before.get({ from, id }) !== undefined,
+    storeUndelivered: async (message) => {
       const payload = { node: edge.name, messages: [message], most: shares.setAside.atOnce }
       await proposer.propose('message.setAside', systemActor, payload).catch((error: HoldfastError) => {
         if (error.code === 'too-many') budgets.note('setAside', message.from)

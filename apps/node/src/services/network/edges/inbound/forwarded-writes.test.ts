@@ -2,7 +2,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { bodyFields, joinTexts, personValue } from '@holdfast/api/contract/node-text'
 import type { OperationFrame } from '@holdfast/api/contract/operations'
 import { expect, test } from 'vitest'
-import type { LeftMessage } from '../../../../state/apply/set-aside.ts'
+import type { LeftMessage } from '../../../../state/apply/undelivered.ts'
 import { idOf, TestMachine } from '../../../../state/machine-fixture.ts'
 import { operationOf, operationText } from '../../../../state/operations/codec.ts'
 import type { SessionGuard } from '../../../identity/auth/session-guard.ts'
@@ -35,11 +35,11 @@ test.each([
       conversations: conversations as unknown as Conversations,
       clock: { now: () => 0 },
       wasThere: () => false,
-      wasSetAside: () => false,
+      wasUndelivered: () => false,
       noteShown: async () => {},
       endSession: async () => {},
       openDirect: async () => {},
-      setAside: async () => {},
+      storeUndelivered: async () => {},
     })
     await forwardedWrites.show({ tokenHash: '', proof: 'proof', nonce: '' })
     const changedAt = directory.people.get(anna)?.updatedAt ?? 0
@@ -68,21 +68,21 @@ test('an edge node is not believed: no other command, no other channel, and noth
     authenticateAtEdge: async () => ({ personId: anna, sessionId: idOf('s', 1) }),
     admitsAlarms: () => false,
   }
-  const setAside: string[] = []
+  const undelivered: string[] = []
   const forwardedWrites = new ForwardedWrites({
     ...{ edge: 1, remote: '', directory: machine.machine.directory, log: { admit: () => {} } },
     ...{
       has: (no) => no === 1,
       clock: { now: () => 0 },
       wasThere: () => false,
-      wasSetAside: () => false,
+      wasUndelivered: () => false,
       noteShown: async () => {},
       endSession: async () => {},
     },
     sessions: sessions as unknown as SessionGuard,
     conversations: { sentBefore: () => null } as unknown as Conversations,
     openDirect: async () => {},
-    setAside: async ({ id }) => void setAside.push(id),
+    storeUndelivered: async ({ id }) => void undelivered.push(id),
   })
   await forwardedWrites.show({ tokenHash: '', proof: null, nonce: '' })
   const say = (command: unknown, session?: string | null) =>
@@ -101,19 +101,19 @@ test('an edge node is not believed: no other command, no other channel, and noth
   expect(await say([0, 1, 2, 'huge', 'x'.repeat(1_000_000), 0, null])).toBe('bad-request')
   for (const session of [undefined, null, 'invented', idOf('s', 1)])
     expect(await say([0, 1, 1, 'forged', 'text', 0, null], session)).toBe('unauthenticated')
-  expect(setAside).toEqual(['elsewhere'])
+  expect(undelivered).toEqual(['elsewhere'])
 })
 
 test("a program's refused message keeps its ID and values, so that an erasure finds the names", async () => {
   using machine = new TestMachine().setUp().populate()
   const { directory } = machine.machine
   directory.people.get(anna).can = ['send']
-  const setAside: LeftMessage[] = []
+  const undelivered: LeftMessage[] = []
   const forwardedWrites = new ForwardedWrites({
     ...{ edge: 1, remote: '', directory, has: () => true, wasThere: () => true },
     sessions: { demandNetwork: () => {}, find: () => null } as unknown as SessionGuard,
     conversations: { sentBefore: () => null } as unknown as Conversations,
-    setAside: async (message) => void setAside.push(message),
+    storeUndelivered: async (message) => void undelivered.push(message),
   })
   const { body, nodeText } = bodyFields(joinTexts([personValue({ id: idOf('p', 1), displayName: 'Zoe' })]))
   const operation = operationOf({ t: 'send', channel: idOf('c', 1), id: 'alert', body }, 1, 2)
@@ -121,7 +121,7 @@ test("a program's refused message keeps its ID and values, so that an erasure fi
   await forwardedWrites.say(JSON.parse(operationText({ ...operation, data: { nodeText } })), {
     ...{ writtenAt: 1, proof: null, writer, settled: () => {}, isOpen: () => true },
   })
-  expect(setAside).toMatchObject([{ body, operation: { nodeText } }])
+  expect(undelivered).toMatchObject([{ body, operation: { nodeText } }])
 })
 
 test("a pager's credential authorizes only acknowledgements, and only while the pager is approved", async () => {
@@ -143,11 +143,11 @@ test("a pager's credential authorizes only acknowledgements, and only while the 
     sessions: { find: async () => directory.sessionsByHash.get('c') } as unknown as SessionGuard,
     conversations: conversations as unknown as Conversations,
     wasThere: () => true,
-    wasSetAside: () => false,
+    wasUndelivered: () => false,
     noteShown: async () => {},
     endSession: async () => {},
     openDirect: async () => {},
-    setAside: async () => {},
+    storeUndelivered: async () => {},
   })
   await forwardedWrites.show({ tokenHash: 'c', proof: null, nonce: '' })
   const say = (frame: OperationFrame) =>
@@ -188,11 +188,11 @@ test("an edge node posts as the alerts' program only in its own channels that ha
     sessions: { demandNetwork: () => {} } as unknown as SessionGuard,
     conversations: conversations as unknown as Conversations,
     wasThere: () => false,
-    wasSetAside: () => false,
+    wasUndelivered: () => false,
     noteShown: async () => {},
     endSession: async () => {},
     openDirect: async () => {},
-    setAside: async () => {},
+    storeUndelivered: async () => {},
   })
   const senderNo = directory.people.get(newSender.id)?.no ?? 0
   const forward = (no: number, fields: { t: 'send'; body: string } | { t: 'delete'; seq: number }) =>

@@ -7,7 +7,7 @@ import { operations } from '@holdfast/api/contract/operations'
 import { type SessionProof, unknownWriter, type Writer } from '../../../../edge/link/protocol.ts'
 import type { Log } from '../../../../log/log.ts'
 import type { Clock } from '../../../../platform/clock.ts'
-import { type LeftMessage, undeliveredContent } from '../../../../state/apply/set-aside.ts'
+import { type LeftMessage, undeliveredContent } from '../../../../state/apply/undelivered.ts'
 import { asCommand } from '../../../../state/command-shape.ts'
 import { isMember } from '../../../../state/conversation.ts'
 import { directChannelId, findDirect } from '../../../../state/direct-pairs.ts'
@@ -72,7 +72,7 @@ export interface ForwardedWritesOptions {
   /** Ends a session of somebody who has signed out at the edge. */
   endSession: (session: SessionRecord) => Promise<void>
   /** Whether somebody has got back the entry with this id, whatever they did with it. */
-  wasSetAside: (personId: string, id: string) => boolean
+  wasUndelivered: (personId: string, id: string) => boolean
   /** Name of an entry, as `entryNameSql` gives it; undefined: there is none. */
   nameAt?: (channelNo: number, seq: number) => string | undefined
   /** An entry is of somebody whom this state does not have, as after a restore. */
@@ -80,7 +80,7 @@ export interface ForwardedWritesOptions {
   /** Creates the direct channel that an edge node opened during an outage. @throws HoldfastError */
   openDirect: (personId: string, peerId: string) => Promise<unknown>
   /** Keeps a message that was refused for its sender. */
-  setAside: (message: LeftMessage) => Promise<void>
+  storeUndelivered: (message: LeftMessage) => Promise<void>
 }
 
 export interface WaitedEntry {
@@ -355,14 +355,14 @@ export class ForwardedWrites {
     { writtenAt, writer, isOffline }: WaitedEntry & { isOffline: boolean },
     settled: Settled,
   ): void {
-    const { directory, conversations, log, clock, has, wasSetAside } = this.#o
+    const { directory, conversations, log, clock, has, wasUndelivered } = this.#o
     const { personNo, clientId: id, target } = operation
     const delegated = this.#delegatedSessions.get(personNo)
     const person = directory.peopleByNo.get(personNo)
     if (delegated === undefined || person === undefined) throw notHeard()
     if (this.#o.isRemoved)
       throw new HoldfastError('forbidden', 'The edge node was removed before this message reached the core.')
-    if (writtenAt !== null && wasSetAside(person.id, id))
+    if (writtenAt !== null && wasUndelivered(person.id, id))
       throw new HoldfastError('conflict', 'This message was already returned to its sender as undelivered.')
     const channel = this.channelOf(operation.channelNo, writer)
     if (channel === undefined || !(isProvisional(operation.channelNo) || has(channel.no)))
@@ -416,7 +416,7 @@ export class ForwardedWrites {
     { writtenAt: at, writer, settled }: WaitedEntry & { settled: Settled },
     refusal: HoldfastError,
   ): Promise<void> {
-    const { directory, conversations, has, wasThere, setAside } = this.#o
+    const { directory, conversations, has, wasThere, storeUndelivered: undelivered } = this.#o
     const answer = (error: HoldfastError) => settled(error, { seq: 0 }, 0)
     const { name, channelNo, personNo, clientId: id, target, body } = operation
     const from = writer ? directory.people.get(writer.person) : directory.peopleByNo.get(personNo)
@@ -449,7 +449,7 @@ export class ForwardedWrites {
     }
     if (from.can) valid.data = { ...valid.data, ...nodeTextData(body, operation.data?.nodeText) }
     const content = undeliveredContent(this.#retarget(valid, named, writer?.about))
-    answer(await setAside({ ...content, from: from.id, channel, at, reason }).then(() => refusal, putOff))
+    answer(await undelivered({ ...content, from: from.id, channel, at, reason }).then(() => refusal, putOff))
   }
 
   /**

@@ -8,7 +8,7 @@ import type { Written } from '../../../../edge/outbox/queued-writes.ts'
 import { writerOf } from '../../../../edge/outbox/write-context.ts'
 import type { Settle } from '../../../../log/log.ts'
 import { settleOne, waitingCommands } from '../../../../log/settle.ts'
-import type { LeftMessage } from '../../../../state/apply/set-aside.ts'
+import type { LeftMessage } from '../../../../state/apply/undelivered.ts'
 import { commandTypes } from '../../../../state/commands.ts'
 import { messageKey } from '../../../../state/keys.ts'
 import { idOf } from '../../../../state/machine-fixture.ts'
@@ -54,13 +54,13 @@ async function startSite() {
   const feed = new Feed(core.db, directory)
   const forwardedWrites = new ForwardedWrites({
     ...{ edge: directory.edges.get(edgeId)?.no ?? 0, remote: '', directory, log, conversations },
-    ...{ clock: { now: () => 0 }, has: () => true, wasThere: () => true, wasSetAside: () => false },
+    ...{ clock: { now: () => 0 }, has: () => true, wasThere: () => true, wasUndelivered: () => false },
     ...{ noteShown: async () => {}, endSession: async () => {} },
     sessions: sessions as unknown as SessionGuard,
     firstHead: (no) => new Map(edge.state.place().heads).get(no),
     nameAt: (no, seq) => feed.nameAt(no, seq),
     openDirect: async () => {},
-    setAside: async (message) => void undelivered.push(message),
+    storeUndelivered: async (message) => void undelivered.push(message),
   })
   for (const no of [anna, ben])
     await forwardedWrites.show({ tokenHash: idOf('p', no), proof: null, nonce: '' })

@@ -91,8 +91,8 @@ function startCore(failure?: HoldfastError, isGateway = false) {
     socket.terminate()
     return answers
   }
-  const setAside = () => db.prepare('SELECT clientId, at FROM set_aside').all() as { at: number }[]
-  return { machine, budgets, bring, setAside }
+  const undelivered = () => db.prepare('SELECT clientId, at FROM set_aside').all() as { at: number }[]
+  return { machine, budgets, bring, undelivered }
 }
 
 test('a refusal carries its text as an ID with values', async () => {
@@ -104,7 +104,7 @@ test('a refusal carries its text as an ID with values', async () => {
 })
 
 test('regression: what an edge node has set aside for a person is bounded; the rest stays there, and holds up nothing', async () => {
-  const { machine, budgets, bring, setAside } = startCore()
+  const { machine, budgets, bring, undelivered } = startCore()
   const most = shares.setAside.atOnce
   const left = (n: number) => ({ from: anna.id, channel: '', id: `m${n}`, body: 'text', priority: 0, at: 5 })
   for (let n = 0; n < most; n += 100)
@@ -117,29 +117,29 @@ test('regression: what an edge node has set aside for a person is bounded; the r
     [2, 'too-many', expect.any(String), expect.any(Number)],
     [3, 3, 0],
   ])
-  expect([setAside().length, budgets.exceeded.setAside]).toEqual([most, 1])
+  expect([undelivered().length, budgets.exceeded.setAside]).toEqual([most, 1])
   machine.control('message.settle', { ids: ['m0'] }, anna)
   await bring([forbidden('more')])
-  expect(setAside()).toContainEqual({ clientId: 'more', at: 5 })
+  expect(undelivered()).toContainEqual({ clientId: 'more', at: 5 })
 })
 
 test('regression: an old file brings back nothing that its sender has discarded, also when it could be stored by now', async () => {
-  const { machine, bring, setAside } = startCore()
+  const { machine, bring, undelivered } = startCore()
   const file = [forbidden('one'), allowed('two', 3)]
   await bring(file)
   expect(machine.control('message.settle', { ids: ['one', 'two'] }, anna)).toEqual({ value: 2 })
   await bring([allowed('third')])
   expect((await bring(file)).map(([, code]) => code)).toEqual(['conflict', 'conflict'])
-  expect(setAside()).toEqual([])
+  expect(undelivered()).toEqual([])
 })
 
 test('regression: an old file does not post again what retention has removed', async () => {
-  const { machine, bring, setAside } = startCore()
+  const { machine, bring, undelivered } = startCore()
   await bring([allowed('one')])
   machine.db.exec('DELETE FROM message; UPDATE channel SET retentionDays = 1, floor = head + 1')
   machine.machine.load()
   expect((await bring([allowed('one')])).map(([, code]) => code)).toEqual(['conflict'])
-  expect(setAside()).toHaveLength(1)
+  expect(undelivered()).toHaveLength(1)
 })
 
 test('regression: an edit or deletion that was stored is not called refused when it comes again', async () => {
@@ -153,7 +153,7 @@ test('regression: an edit or deletion that was stored is not called refused when
 })
 
 test('regression: after home was set back, what has waited changes no other message that has got the same sequence', async () => {
-  const { bring, setAside } = startCore()
+  const { bring, undelivered } = startCore()
   const writer = { person: anna.id, changedAt: 0, channel: idOf('c', 1), session: idOf('s', 1) }
   expect(await bring([allowed('of nobody')], 5, { ...writer, person: 'p_later' })).toEqual([
     [1, 'conflict', unknownWriter, null],
@@ -167,14 +167,14 @@ test('regression: after home was set back, what has waited changes no other mess
     'conflict',
     'conflict',
   ])
-  expect(setAside()).toHaveLength(2)
+  expect(undelivered()).toHaveLength(2)
   expect(await codes([[2, 1, 2, 'meant', 3]], '2 other')).toEqual([4])
 })
 
 test('regression: nothing is set aside under a time that has not come', async () => {
-  const { machine, bring, setAside } = startCore()
+  const { machine, bring, undelivered } = startCore()
   await bring([forbidden('one')], Number.MAX_SAFE_INTEGER)
-  expect(setAside()).toMatchObject([{ at: machine.machine.at }])
+  expect(undelivered()).toMatchObject([{ at: machine.machine.at }])
 })
 
 test('regression: a disk that is full when an entry is committed ends the line, not the process', async () => {

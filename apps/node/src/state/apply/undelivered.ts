@@ -67,10 +67,10 @@ export const undeliveredFilesSql = `SELECT kept.id FROM set_aside, json_each(ope
   JOIN file ON file.id = attached.value JOIN file kept ON kept.id IN (file.id, file.preview)`
 
 /** Messages that one command brings, so that a batch stays small. */
-export const setAsideRows = 100
+export const undeliveredRows = 100
 
 /** Has a row when the message `@id` of the person `@from` is set aside, or was. */
-export const wasSetAsideSql = `SELECT 1 FROM set_aside WHERE personId = @from AND clientId = @id
+export const wasUndeliveredSql = `SELECT 1 FROM set_aside WHERE personId = @from AND clientId = @id
   UNION ALL SELECT 1 FROM settled_message WHERE personId = @from AND clientId = @id`
 
 interface KeepPayload {
@@ -81,8 +81,8 @@ interface KeepPayload {
 }
 
 const keep: Handler<KeepPayload> = (applying, { node, messages, most }, actor) => {
-  if (messages.length > setAsideRows)
-    refuse('too-many', `A command can return at most ${setAsideRows} undelivered messages.`)
+  if (messages.length > undeliveredRows)
+    refuse('too-many', `A command can return at most ${undeliveredRows} undelivered messages.`)
   const kept = messages.filter((message) =>
     keepOne(applying, node, withoutErasedPeople(applying.directory, message)),
   )
@@ -108,7 +108,7 @@ function keepOne(applying: Applying, node: string, message: LeftMessage): boolea
     message.id,
   )
   if (stored !== undefined) return false
-  if (applying.get(wasSetAsideSql, { from: sender.id, id: message.id }) !== undefined) return false
+  if (applying.get(wasUndeliveredSql, { from: sender.id, id: message.id }) !== undefined) return false
   const copy = {
     channelId: message.channel,
     body: message.body,
@@ -192,7 +192,7 @@ export function expiredUndelivered(directory: Directory, rows: RowReader): Undel
       const channel = directory.channels.get(channelId) ?? { kind: 'direct', retentionDays: null }
       return at < certain - (retentionDaysOf(directory, channel) ?? Infinity) * dayMs
     })
-    .slice(0, setAsideRows)
+    .slice(0, undeliveredRows)
 }
 
 const expire: Handler<Record<string, never>> = (applying, _, actor) => {
@@ -225,13 +225,13 @@ const settleForProgram: Handler<{ program: string; ids: string[]; post: boolean 
 }
 
 /** Those of somebody who is erased. */
-export function dropSetAside(applying: Applying, personId: string): void {
+export function dropUndelivered(applying: Applying, personId: string): void {
   applying.run('DELETE FROM settled_message WHERE personId = ?', personId)
   const sql = `DELETE FROM set_aside WHERE personId = ? RETURNING ${idSql('set_aside')} AS id`
   for (const { id } of applying.all<{ id: string }>(sql, personId)) applying.changed('set_aside', id)
 }
 
-export const setAsideHandlers = {
+export const undeliveredHandlers = {
   'message.setAside': { apply: keep, by: 'node' },
   'message.expireUndelivered': { apply: expire, by: 'node' },
   'message.settle': { apply: settle, by: 'person' },

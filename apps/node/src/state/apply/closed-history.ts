@@ -30,7 +30,7 @@ const hasImportedHistory = (applying: Applying, person: PersonRecord): boolean =
   )
 
 /** Closes the conversations that the person is in, up to now, unless nobody else could open them again. */
-export function closePast(applying: Applying, person: PersonRecord, actor: Actor): void {
+export function closeHistory(applying: Applying, person: PersonRecord, actor: Actor): void {
   // Without a password nobody has read anything yet; a program never has one, and who has only a passkey has recovery codes.
   const unused =
     'SELECT 1 FROM person WHERE id = ? AND passwordHash IS NULL AND can IS NULL AND lastSeenAt IS NULL AND NOT EXISTS (SELECT 1 FROM recovery_code WHERE personId = person.id)'
@@ -52,7 +52,7 @@ export function closePast(applying: Applying, person: PersonRecord, actor: Actor
       'INSERT INTO closed_past (channelId, personId, seq) VALUES (?, ?, ?) ON CONFLICT (channelId, personId) DO UPDATE SET seq = excluded.seq',
       channel.id,
       person.id,
-      pastOf(applying, channel, person) + 1,
+      historyOf(applying, channel, person) + 1,
     )
   applying.run(
     'UPDATE person SET pastClosedAt = coalesce(pastClosedAt, ?), pastClosedBy = ? WHERE id = ?',
@@ -65,13 +65,13 @@ export function closePast(applying: Applying, person: PersonRecord, actor: Actor
 }
 
 /** The last entry that is closed. What another server has yet to be sent is not: nobody would send it later. */
-function pastOf(applying: Applying, { no, head }: ChannelRecord, person: PersonRecord): number {
+function historyOf(applying: Applying, { no, head }: ChannelRecord, person: PersonRecord): number {
   if (person.pushTo === null) return head
   const sql = 'SELECT delivered FROM mark WHERE channelNo = ? AND personNo = ?'
   return Math.min(head, applying.get<{ delivered: number }>(sql, no, person.no)?.delivered ?? head)
 }
 
-function openPast(applying: Applying, person: PersonRecord): void {
+function openHistory(applying: Applying, person: PersonRecord): void {
   applying.run('DELETE FROM closed_past WHERE personId = ?', person.id)
   applying.run('UPDATE person SET pastClosedAt = NULL, pastClosedBy = NULL WHERE id = ?', person.id)
   applying.changed('person', person.id)
@@ -126,7 +126,7 @@ export function passwordChosen(
     const isKnown =
       applying.get('SELECT 1 FROM factor WHERE personId = ?', person.id) !== undefined ||
       devices.some((each) => isHere(each) && isFormerDevice(applying, person, each.id))
-    if (isKnown) openPast(applying, person)
+    if (isKnown) openHistory(applying, person)
   } else if (person.mustChange) {
     const since = session?.createdAt ?? applying.at
     endWaysIn(applying, person, { since, devices: others, actor })
@@ -172,10 +172,10 @@ const confirm: Handler<PersonConfirm> = (applying, { id, updatedAt }, actor) => 
       `The account has changed; ask ${person.name} again whether they chose the current password.`,
     )
   changeHands(applying, person, person.pastClosedAt)
-  openPast(applying, person)
+  openHistory(applying, person)
   applying.audit(actor, { action: 'person.confirmed', target: id, detail: { name: person.name } })
 }
 
-export const pastHandlers = {
+export const historyHandlers = {
   'person.confirm': { apply: confirm, by: 'person' },
 } satisfies Handlers

@@ -1,5 +1,5 @@
 'use client'
-import type { MessageSettle, SetAsideView } from '@holdfast/api/contract/messages'
+import type { MessageSettle, UndeliveredView } from '@holdfast/api/contract/messages'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import {
@@ -28,18 +28,18 @@ import { formatDateTime } from '../../lib/format.ts'
 
 const lostReason = t`A node accepted this message, but the facility continued without that node.`
 
-function KindLabel({ message: { kind, priority } }: { message: SetAsideView }) {
+function KindLabel({ message: { kind, priority } }: { message: UndeliveredView }) {
   if (kind === 'all-clear') return <Label color="green">{t`All-clear`}</Label>
   if (kind === 'alarm') return <Label color="red">{t`Alarm`}</Label>
   return priority === 'urgent' && <Label color="red">{t`Urgent`}</Label>
 }
 
-export function SetAsideDialog({
+export function UndeliveredDialog({
   messages,
   program,
   onClose,
 }: {
-  messages: readonly SetAsideView[]
+  messages: readonly UndeliveredView[]
   /** The sender's name; undefined for the user's own messages. */
   program: string | undefined
   onClose: () => void

@@ -14,7 +14,7 @@ import { formatDateTime } from '../../../lib/format.ts'
 import { refreshPeople } from '../../../live/people/refresh.ts'
 
 /** Somebody else has set the password: older messages wait until it is known who has the account. */
-export function ClosedPast({ person }: { person: PersonDetail }) {
+export function ClosedHistory({ person }: { person: PersonDetail }) {
   const toasts = useToasts()
   // The question is about the account as it is when it is put: the page may be older, and may change meanwhile.
   const account = useMutation({

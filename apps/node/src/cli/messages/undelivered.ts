@@ -9,16 +9,16 @@ interface Flags extends RemoteFlags {
   discard?: true
 }
 
-export function setAsideCommand(): Command {
+export function undeliveredCommand(): Command {
   return remoteCommand('undelivered')
     .argument('[id...]', 'message ids; default: all')
     .option('--program <name>', "for staff: this program's messages instead of your own")
     .addOption(new Option('--post', 'resend the messages').conflicts('discard'))
     .option('--discard', 'discard the messages')
-    .action(setAside)
+    .action(undelivered)
 }
 
-async function setAside(ids: string[], flags: Flags): Promise<void> {
+async function undelivered(ids: string[], flags: Flags): Promise<void> {
   await using remote = await openRemote(flags)
   const { messages } = remote.api
   const { program } = flags

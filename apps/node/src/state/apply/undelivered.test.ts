@@ -12,15 +12,15 @@ const left = (id: string, from = anna.id) => ({
   priority: 0,
   at: 5,
 })
-const setAside = (machine: TestMachine, ...messages: ReturnType<typeof left>[]) =>
+const undelivered = (machine: TestMachine, ...messages: ReturnType<typeof left>[]) =>
   machine.control('message.setAside', { node: 'kaldvik-2', messages })
 const waiting = (machine: TestMachine) =>
   machine.db.prepare('SELECT clientId FROM set_aside ORDER BY clientId').pluck().all()
 
 test('a message waits for its sender once, and goes when they have decided', () => {
   using machine = new TestMachine().setUp().populate()
-  expect(setAside(machine, left('a'), left('b'))).toEqual({ value: 2 })
-  expect(setAside(machine, left('a'), left('b'))).toEqual({ value: 0 })
+  expect(undelivered(machine, left('a'), left('b'))).toEqual({ value: 2 })
+  expect(undelivered(machine, left('a'), left('b'))).toEqual({ value: 0 })
   const ben = { id: idOf('p', 3), name: 'p3', remote: '' }
   expect(machine.control('message.settle', { ids: ['a'] }, ben)).toEqual({ value: 0 })
   expect(machine.control('message.settle', { ids: ['a'] }, anna)).toEqual({ value: 1 })
@@ -31,8 +31,8 @@ test('what was stored after all, or is of nobody any more, is not set aside', ()
   using machine = new TestMachine().setUp().populate()
   const no = machine.db.prepare('SELECT no FROM person WHERE id = ?').pluck().get(anna.id)
   machine.apply([[commandTypes.message, 1, no, 'sent-again', 'hello', 0, null]])
-  expect(setAside(machine, left('sent-again'), left('x', idOf('p', 99)))).toEqual({ value: 0 })
-  setAside(machine, left('a'))
+  expect(undelivered(machine, left('sent-again'), left('x', idOf('p', 99)))).toEqual({ value: 0 })
+  undelivered(machine, left('a'))
   machine.control('person.eraseAndKeepName', { id: anna.id })
   expect(waiting(machine)).toEqual([])
 })
@@ -40,7 +40,7 @@ test('what was stored after all, or is of nobody any more, is not set aside', ()
 test('an undelivered message stores its operation', () => {
   using machine = new TestMachine().setUp().populate()
   const message = { ...left('a'), operation: { t: 'send', allClear: true } }
-  expect(setAside(machine, message)).toEqual({ value: 1 })
+  expect(undelivered(machine, message)).toEqual({ value: 1 })
   expect(machine.db.prepare('SELECT operation FROM set_aside').pluck().get()).toBe(
     '{"t":"send","allClear":true}',
   )

@@ -1,5 +1,5 @@
 'use client'
-import type { SetAsideView } from '@holdfast/api/contract/messages'
+import type { UndeliveredView } from '@holdfast/api/contract/messages'
 import { plural, t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
 import { lazy, useState } from 'react'
@@ -8,12 +8,12 @@ import { Notice, NoticeButton } from '../../components/notice/notice.tsx'
 import { trpc } from '../../lib/api.ts'
 import { useAllowed } from '../../session/use-session.ts'
 
-const SetAsideDialog = lazy(async () => ({
-  default: (await import('./set-aside-dialog.tsx')).SetAsideDialog,
+const UndeliveredDialog = lazy(async () => ({
+  default: (await import('./undelivered-dialog.tsx')).UndeliveredDialog,
 }))
 
 /** Shows a banner for the user's undelivered messages and, to staff, 1 banner for each program that has some. */
-export function SetAsideBanner() {
+export function UndeliveredBanner() {
   const enabled = useAllowed()('messages.undeliveredOfPrograms')
   const { data: own = [] } = useQuery(trpc.messages.setAside.queryOptions())
   const { data: others = [] } = useQuery(trpc.messages.undeliveredOfPrograms.queryOptions({}, { enabled }))
@@ -27,7 +27,7 @@ export function SetAsideBanner() {
   )
 }
 
-function Banner({ messages, program }: { messages: readonly SetAsideView[]; program?: string }) {
+function Banner({ messages, program }: { messages: readonly UndeliveredView[]; program?: string }) {
   const [isOpen, setOpen] = useState(false)
   if (messages.length === 0) return null
   return (
@@ -46,7 +46,7 @@ function Banner({ messages, program }: { messages: readonly SetAsideView[]; prog
       />
       {isOpen && (
         <OnDemand onFailure={() => setOpen(false)}>
-          <SetAsideDialog program={program} messages={messages} onClose={() => setOpen(false)} />
+          <UndeliveredDialog program={program} messages={messages} onClose={() => setOpen(false)} />
         </OnDemand>
       )}
     </>
