@@ -9,7 +9,7 @@ import { Gateway, type GatewayOptions } from './gateway.ts'
 import { tellGroups } from './group-frames.ts'
 
 interface Options
-  extends Omit<GatewayOptions, 'node' | 'nodes' | 'readOnly' | 'home' | 'frames'>,
+  extends Omit<GatewayOptions, 'node' | 'nodes' | 'readOnly' | 'remoteCore' | 'frames'>,
     Pick<Host, 'folder' | 'disk'> {
   standing: Pick<Standing, 'isGateway' | 'remoteCore' | 'readOnly'>
   parts: Pick<Parts, 'frames'>

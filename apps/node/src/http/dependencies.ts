@@ -148,7 +148,7 @@ export interface HttpDependencies {
   acceptEdge?: (socket: WebSocket, origin: Origin, wire: { readonly bytesWritten: number }) => void
   /** Thumbprints of the keys of the facility's relays. */
   relayKeys: () => readonly string[]
-  /** At an edge node: home, which answers what this node does not. */
+  /** At an edge node: the core, which answers the requests that this node cannot. */
   remoteCore?: CoreProxy
   /** At an edge node with an outbox: whether the site has a channel, by id or name, with this member. */
   isSiteMember?: (personId: string, channel: string) => boolean

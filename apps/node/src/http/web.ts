@@ -72,7 +72,7 @@ export interface WebRoutes
     | 'pagerFeed'
     | 'submitter'
     | 'heartbeatAlarms'
-    | 'home'
+    | 'remoteCore'
     | 'isSiteMember'
   > {
   /** Takes the lines of edge nodes. */

@@ -20,7 +20,7 @@ import { fingerprint } from '../trust/certificates.ts'
 import { loadEdgeKey, loadProver } from '../trust/edge-key.ts'
 import type { NodeRole, NodeRoleOptions } from './node-role.ts'
 
-/** Hands on connections to the nodes at home, for clients that cannot reach these. It has nothing of the state. */
+/** Forwards connections to the core, for clients that cannot reach it. It has no replica. */
 export async function relay(
   { host, config, listeningSockets }: NodeRoleOptions,
   place: RelayAddress,

@@ -193,7 +193,7 @@ const silentEtcd = {
 
 /**
  * @param fresh the member is not a voter yet, or has never reported
- * @param said the state that the member last reported
+ * @param reported the state that the member last reported
  */
 function stateOf({ raft, link }: Contact, fresh: boolean, reported: MemberState | undefined): MemberState {
   if (!raft && !link) return fresh ? 'joining' : 'unreachable'

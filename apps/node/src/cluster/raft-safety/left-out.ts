@@ -1,6 +1,6 @@
 /**
  * Handles entries that a majority continued without (DESIGN.md, "A member that lost its Raft log"). The node that had them returns the
- * messages to their senders as undelivered (`set-aside.ts`), and reports the loss. The cluster then starts a new timeline, so that
+ * messages to their senders as undelivered (`undelivered.ts`), and reports the loss. The cluster then starts a new timeline, so that
  * clients that received the entries rewind to the last common one, and every node raises an alert.
  */
 import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'

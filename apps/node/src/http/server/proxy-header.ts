@@ -58,7 +58,7 @@ export function helloBytes(received: Buffer): number {
   return bytes > mostRecordBytes ? 0 : bytes
 }
 
-/** The header of a relay. @param said what the client has said, with its first TLS record */
+/** The header of a relay. @param received the first bytes from the client, including its first TLS record */
 export function provenHeader({ from, to, ...ports }: HandedOn, received: Buffer, prove: Prove): Buffer {
   const numbers = Buffer.alloc(4)
   numbers.writeUInt16BE(ports.fromPort)

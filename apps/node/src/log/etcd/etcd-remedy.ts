@@ -21,6 +21,6 @@ const remedies: readonly (readonly [output: RegExp, remedy: NodeText])[] = [
 /** For every other cause, damaged files and a log that lacks its end among them. */
 const replace = msg`Restart the node. If that does not help, its Raft log is damaged: remove the node from the cluster and join it again with its existing data folder (holdfast cluster join). Messages that only it holds return to their senders as undelivered.`
 
-/** @param said etcd's last words */
+/** @param output etcd's last error output */
 export const remedyOf = (output: string): NodeText =>
   remedies.find(([pattern]) => pattern.test(output))?.[1] ?? replace

@@ -96,7 +96,7 @@ export class ChannelViews {
     return isWhole(this.db, timeline)
   }
 
-  /** @param branch of the places that the client has, when it is known */
+  /** @param timeline of the client’s positions, if it is known */
   all(person: PersonRecord, timeline?: string): ChannelState[] {
     const receipts = new Map(
       (this.ofPerson.all(person.no) as ReceiptRow[]).map((mark) => [mark.channelNo, mark]),

@@ -104,7 +104,7 @@ export class EdgeLink {
     this.wake()
   }
 
-  /** @param place null: the site's state is at least as new as this node's */
+  /** @param position null: the site's state is at least as new as this node's */
   beginReadOnly(position: ReplicaPosition | null): void {
     this.#isReadOnly = true
     this.#replicates = position !== null
