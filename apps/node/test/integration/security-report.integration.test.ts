@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import type { Api } from '@holdfast/api/client/api'
 import { needsProof } from '@holdfast/api/contract/results'
 import { expect, test } from 'vitest'
-import { isMissingProcedure } from '../../src/cli/node-admin/missing-procedure.ts'
 import { keyUses, recordKeyUse } from '../../src/machine/boot/key-uses.ts'
 import { startCluster } from '../cluster-harness.ts'
 import { runCommand } from '../command.ts'
@@ -155,9 +154,6 @@ test('the commands show the report without secrets, and the key only to an owner
 
   const officer = await node.newPerson({ role: 'security' })
   await expect(officer.api.security.diskKeys.mutate({})).rejects.toMatchObject({ code: 'forbidden' })
-  expect(
-    await officer.api.security.diskKeys.mutate({}).catch((error) => isMissingProcedure(error, /diskKeys/)),
-  ).toBe(false)
   expect(needsProof('security.diskKeys', {})).toBe(true)
   const keys = JSON.parse((await holdfast('security', 'disk-keys', '--json')).out)
   expect(keys).toMatchObject([{ node: 'node1', recoveryKey: machine.recoveryKey }])
