@@ -143,7 +143,7 @@ function Connection({
         if (state === 'live' && wasDisconnected) uploads.resume()
         wasDisconnected = state === 'waiting' || (wasDisconnected && state !== 'live')
       }),
-      // Files go home first. The line may also have come back while there was no connection.
+      // Files go to the core first. The link may also have come back while there was no connection.
       client.on('notice', ({ home: coreLink }) => {
         if (coreLink?.isConnected) onLinkUp()
       }),

@@ -4,13 +4,13 @@ import { coreNodesSchema } from '../edge/link/relay-link.ts'
 import type { NodeValues } from './node-values.ts'
 
 const coreAddressSchema = z.object({
-  /** By which home knows this node. */
+  /** By which the core knows this node. */
   edgeId: z.string(),
-  /** Addresses of the nodes at home, `https://host:port`, as the invitation named them. */
+  /** Addresses of the core nodes, `https://host:port`, as the invitation named them. */
   urls: z.array(z.string()).min(1),
   /** Where clients reach this node, beside the addresses that the machine has. */
   address: z.string().optional(),
-  /** Of a relay: where the nodes at home are, as it was told last. */
+  /** Of a relay: where the core nodes are, as it was told last. */
   relay: coreNodesSchema.optional(),
 })
 export type CoreAddress = z.output<typeof coreAddressSchema>

@@ -287,7 +287,7 @@ function recallIdentity(path: string, nodeDb: Database.Database, held: HeldFacil
       path,
       `${join(path, 'node.db')} was lost, and with it this node's cluster membership: keep this folder, run holdfast cluster remove on another node, then join this node again with an empty folder`,
     )
-  // An edge node has the state of its home.
+  // An edge node has the state of its core.
   if (own === undefined || existsSync(join(path, 'outbox.db'))) return
   nodeDb
     .prepare(

@@ -12,7 +12,7 @@ import type { Holds } from './holds.ts'
 /** Home, as an edge node knows it. */
 export type RemoteCore = Pick<EdgeLog, 'find' | 'offline' | 'pending' | 'proven' | 'sign' | 'state'>
 
-/** What people are told of the line home. */
+/** What people are told of the link to the core. */
 export function coreLinkState({ isLive, since, waiting, refused, signInUntil }: LinkState): CoreLinkState {
   return {
     isConnected: isLive,
@@ -27,7 +27,7 @@ export function coreLinkState({ isLive, since, waiting, refused, signInUntil }: 
 export interface Standing {
   /** What the overview says: `single` where no other node has the log. */
   readonly mode: StatusView['mode']
-  /** Its clients know a balancer and reach nothing behind it: they are told neither of other nodes nor of home. */
+  /** Its clients know a balancer and reach nothing behind it: they are told neither of other nodes nor of the core. */
   readonly isGateway: boolean
   /** Whether this process does what one does for all: retention, checkpoints, scheduled backups. */
   leads(): boolean

@@ -55,15 +55,15 @@ export interface EdgeLogOptions
   attachments?: () => Attachments | null
   clock: FacilityTime
   logger: Logger
-  /** The line to home was cut, or is back. */
+  /** The link to the core was cut, or is back. */
   onLine: () => void
   /** Something could not be stored. */
   onFailure: (code: 'disk-full' | 'internal', message: string) => void
 }
 
 /**
- * The log of an edge, which orders nothing: what home has committed comes as rows, and what is written here goes home. While the
- * line is cut, entries wait in an outbox on the disk, and go home in their order when it is back.
+ * The log of an edge, which orders nothing: what the core has committed comes as rows, and what is written here goes to the core. While the
+ * link is down, entries wait in an outbox on the disk, and go to the core in their order when it is back.
  */
 export class EdgeLog implements Log {
   index = 0
@@ -203,7 +203,7 @@ export class EdgeLog implements Log {
     this.#listener = listener
   }
 
-  /** The first start waits until home has sent what this edge is to have. */
+  /** The first start waits until the core has sent what this edge is to have. */
   async start(): Promise<void> {
     const { at, index, waiting, voices, refused } = await this.#store.ask('open', null)
     this.#o.clock.begin(at)
@@ -267,7 +267,7 @@ export class EdgeLog implements Log {
   }
 
   /**
-   * A connection to home within the line; null while it is cut.
+   * A connection to the core within the link; null while it is down.
    * @throws HoldfastError `busy` when the line has carried what it may in an hour
    */
   stream(about: StreamAbout, meter?: Meter): LinkStream | null {
@@ -294,7 +294,7 @@ export class EdgeLog implements Log {
     }
   }
 
-  /** Tells when nothing comes from home, until what is returned is called. */
+  /** Tells when nothing comes from the core, until what is returned is called. */
   whenSilent(onSilence: () => void): () => void {
     return this.#line.silence.wait(onSilence)
   }

@@ -19,7 +19,7 @@ export interface KeptState {
   index: number
   waiting: QueuedCount[]
   voices: SessionProof[]
-  /** Why home does not accept this edge any more; null: it does. */
+  /** Why the core does not accept this edge any more; null: it does. */
   refused: string | null
 }
 
@@ -29,9 +29,9 @@ export type EdgeThreadCalls = SessionCalls & {
   place: { question: null; answer: ReplicaPosition }
   purge: { question: null; answer: null }
   refuse: { question: string | null; answer: null }
-  /** When home had the state that is here. */
+  /** When the core had the state that is here. */
   at: { question: null; answer: number }
-  /** `requeued` counts the entries that wait again, because home has lost them; `unreturned` counts those kept in a file. */
+  /** `requeued` counts the entries that wait again, because the core has lost them; `unreturned` counts those kept in a file. */
   store: { question: StateFrame[]; answer: Followed & { requeued: QueuedCount[]; unreturned: number } }
   keep: {
     question: {
@@ -46,9 +46,9 @@ export type EdgeThreadCalls = SessionCalls & {
   sign: { question: Signed; answer: null }
   waiting: { question: { after: number; limit: number }; answer: QueuedWrite[] }
   nextBatch: { question: { limit: number; skipped: Skipped }; answer: Batch }
-  /** The newest entries that have not come back from home either. */
+  /** The newest entries that have not come back from the core either. */
   unstored: { question: number; answer: QueuedWrite[] }
-  /** Keeps in a file the entries with these numbers, of people who are still here and whom home does not have; says how many. */
+  /** Keeps in a file the entries with these numbers, of people who are still here and whom the core does not have; says how many. */
   unreturned: { question: number[]; answer: number }
   answered: { question: number[]; answer: QueuedWrite[] }
   /** By the id of a courier's file. */

@@ -17,7 +17,7 @@ export interface ConversationFramesOptions {
   directory: Directory
   conversations: Conversations
   typing: Pick<Typing, 'tell'>
-  /** Hears what clients had that is not here; null at an edge node, where home judges that. */
+  /** Hears what clients had that is not here; null at an edge node, where the core judges that. */
   lost: Pick<LostEntries, 'heard'> | null
 }
 

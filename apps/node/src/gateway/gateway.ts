@@ -81,7 +81,7 @@ export class Gateway implements Part {
   readonly pace: Pace
   private readonly clientFrames: ClientFrames
   private readonly presenceFeed: PresenceFeed
-  /** Entries that wait for home, as the clients know. */
+  /** Entries that wait for the core, as the clients know. */
   private toldWaiting = 0
   private isStopped = false
   private readonly dropListeners: ((connection: Connection) => void)[] = []
@@ -197,7 +197,7 @@ export class Gateway implements Part {
   }
 
   /**
-   * Another branch, as at an edge node when home has restarted. Clients go on, if all that they can have is on it. Otherwise they come back
+   * Another timeline, as at an edge node when the core has restarted. Clients continue, if all that they can have is on it. Otherwise they come back
    * at once, and learn what both have in common.
    */
   private otherTimeline(): void {

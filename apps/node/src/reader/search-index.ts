@@ -129,7 +129,7 @@ export class SearchIndex {
       .run(JSON.stringify(cursor))
   }
 
-  /** The state of an edge node goes back with that of its home, and gets other entries at the same places. */
+  /** The state of an edge node goes back with that of its core, and gets other entries at the same places. */
   private followTimeline(): void {
     const { cluster, index } = this
     const known = index.prepare('SELECT id FROM branch').pluck().get() as string | undefined

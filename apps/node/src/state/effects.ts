@@ -22,7 +22,7 @@ export type Effect =
   /** At an edge node: home has refused what waited there. */
   | { e: 'refused'; entry: PendingEffect; code: ErrorCode; message: Text }
 
-/** At an edge node whose line is cut: an entry waits there for home. */
+/** At an edge node whose link is down: an entry waits there for the core. */
 export interface PendingEffect extends Operation {
   e: 'pending'
   /** Its files, as far as the edge node knows them. */

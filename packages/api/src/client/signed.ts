@@ -5,7 +5,7 @@ import { clientProofTarget } from './urls.ts'
 
 /** Signatures that a site has asked for. */
 export class Signatures {
-  /** Resolves when all have left: who closes the connection before leaves entries that home does not take. */
+  /** Resolves when all have left: who closes the connection before leaves entries that the core does not take. */
   given: Promise<unknown> = Promise.resolve()
   readonly #tell: (frame: ClientFrame) => void
 

@@ -33,7 +33,7 @@ export const edgeInvite = edgeScope.extend({
   name: nameSchema,
   /** A gateway, which may have the public names of the nodes. One of many with this name, which gets a number: it has the place of one that went away long ago, if there is one. */
   isNumbered: z.boolean().optional(),
-  /** It hands on connections to a node at home, and gets nothing. */
+  /** It forwards connections to a core node, and gets nothing. */
   isRelay: z.boolean().optional(),
   minutes: z
     .int()
@@ -44,7 +44,7 @@ export const edgeInvite = edgeScope.extend({
 export type EdgeInvite = z.output<typeof edgeInvite>
 
 /**
- * What a line carries, the most urgent first: urgent messages · other messages, and what people ask home · who has what, who is there and who
+ * What a link carries, the most urgent first: urgent messages · other messages, and what people ask the core · who has what, who is there and who
  * types · files.
  */
 export const lineClasses = ['urgent', 'text', 'marks', 'files'] as const
@@ -101,7 +101,7 @@ export interface EdgeCertificates {
 export interface EdgeCertificate extends EdgeCertificates {
   /** PEM of the facility's CA. */
   ca: string
-  /** Seals what a courier carries between home and this edge node; base64url. */
+  /** Seals what a courier carries between the core and this edge node; base64url. */
   courierKey: string
 }
 
@@ -109,7 +109,7 @@ export interface EdgeCertificate extends EdgeCertificates {
 export const edgeJoin = edgeCertify.extend({
   secret: z.string().min(16).max(100),
   version: z.string().min(1).max(40),
-  /** Thumbprint (RFC 7638) of the key by which home is to know it. */
+  /** Thumbprint (RFC 7638) of the key by which the core is to know it. */
   key: z.string().regex(/^[\w-]{43}$/),
 })
 export type EdgeJoin = z.output<typeof edgeJoin>

@@ -18,7 +18,7 @@ export type OwnerCodeInput = z.infer<typeof ownerCodeInput>
 export interface CourierImported {
   /** The file now holds what the edge node lacks, and goes back there. */
   isHome: boolean
-  /** Entries that home has decided about, and those of them that it has refused. */
+  /** Entries that the core has decided about, and those of them that it has refused. */
   entries: number
   refused: number
   /** The update that the edge node needs before it gets a reply. */

@@ -353,7 +353,7 @@ export const beforeFactor: ReadonlySet<string> = new Set([
 
 export type Action = keyof typeof policy
 
-/** What an edge node whose line is cut answers by itself, mostly from its copy of the state; everything else waits for home. */
+/** What an edge node whose link is down answers by itself, mostly from its copy of the state; everything else waits for the core. */
 export const answeredAtEdge: ReadonlySet<string> = new Set([
   'setup.state',
   'local.alerts',

@@ -75,7 +75,7 @@ export interface TopologyNode {
   follows: string | null
   /** Round trip on the line of an edge node. */
   delayMs: number | null
-  /** Messages and changes that wait for its line, at home and at the edge node, as far as this is known. */
+  /** Messages and changes that wait for its link, at the core and at the edge node, as far as this is known. */
   waiting: { atHome: number | null; there: number | null }
   version: string
   /** When it tried its ways last. */

@@ -1,5 +1,5 @@
 /**
- * What home and an edge node say to each other, in a file that somebody carries while there is no line. The first line says whose it is;
+ * What the core and an edge node say to each other, in a file that somebody carries while there is no link. The first line says whose it is;
  * each other one is a frame, sealed for its place in this file; the last one says that it is whole.
  */
 

@@ -34,7 +34,7 @@ export class CourierFrames {
   }
 
   /**
-   * What a line would carry home, with the numbers of the entries in the outbox. A core that is too old would reject newer kinds of
+   * What a link would carry to the core, with the numbers of the entries in the outbox. A core that is too old would reject newer kinds of
    * entry for good, so it gets none. Its reply tells whether it has been updated.
    */
   async toCore(fileId: string): Promise<{
@@ -75,7 +75,7 @@ export class CourierFrames {
         }
         after = last.n
       }
-      // Behind what was written in them. Every file has them, until a line has told home.
+      // Behind what was written in them. Every file has them, until a link has told the core.
       for (const tokenHash of signedOut) yield { t: 'end', n: 0, tokenHash }
     }
     return {
@@ -87,9 +87,9 @@ export class CourierFrames {
   }
 
   /**
-   * Takes in what home answered to `toCore`. Each frame builds on those before, so the rows of a file count together or not at all: not when
+   * Takes in what the core answered to `toCore`. Each frame builds on those before, so the rows of a file count together or not at all: not when
    * this edge has heard of a later state since.
-   * @returns how many entries home has refused
+   * @returns how many entries the core has refused
    */
   async fromCore(
     { id, since }: Pick<CourierHeader, 'id' | 'since'>,

@@ -42,9 +42,9 @@ export const lineBounds = {
   seekWritableMs: 3_000,
   /** Between two tries: the first, doubled up to the longest. */
   backoff: { firstMs: 250, maxMs: 10_000 },
-  /** An edge that was removed asks again so often: it may have been a mistake at home. */
+  /** An edge that was removed asks again so often: it may have been a mistake at the core. */
   refusedWaitMs: 60_000,
-  /** One frame of home: a page of the largest texts, each character escaped. */
+  /** One frame of the core: a page of the largest texts, each character escaped. */
   frameBytes: 64 * 1024 * 1024,
 } as const
 
@@ -56,9 +56,9 @@ export interface CoreLinkOptions {
   key: DeviceKey
   version: string
   versionGuard: Pick<VersionGuard, 'check'>
-  /** Addresses of the nodes at home, `https://host:port`. */
+  /** Addresses of the core nodes, `https://host:port`. */
   urls: () => readonly string[]
-  /** PEM of the authorities that home's certificates are of. */
+  /** PEM of the authorities that the core's certificates are of. */
   authorities: () => string
   place: () => Promise<ReplicaPosition>
   onState: (frame: StateFrame) => void
@@ -76,7 +76,7 @@ export interface ReadOnlyLink {
   send(request: Extract<PagerRequest, { type: 'subscribe' }>): void
 }
 
-/** The edge's end of the line: it dials until a node at home answers, again and again. */
+/** The edge's end of the link: it dials until a core node answers, again and again. */
 export class CoreLink {
   /** What leaves when there is room. What is said into a line that is being cut, is said again on the next one. */
   readonly sendQueue = new SendQueue(() => this.#paced?.wake())
@@ -125,7 +125,7 @@ export class CoreLink {
     this.#socket?.terminate()
   }
 
-  /** A connection to home within the line; null while there is none. */
+  /** A connection to the core within the link; null while there is none. */
   stream(about: StreamAbout, meter?: Meter): LinkStream | null {
     return this.#streams?.open(about, meter) ?? null
   }
@@ -219,7 +219,7 @@ export class CoreLink {
       // Who is sent away goes on at the next node.
       if (code === closeCodes.shuttingDown && this.#tries === 0) this.#first = urls.indexOf(url)
       this.#tries += 1
-      // Edges that lost the same home do not come back in the same moment.
+      // Edges that lost the same core do not come back in the same moment.
       this.#timer = setTimeout(() => this.#dial(), waitMs * (0.5 + Math.random() / 2))
     })
   }

@@ -11,7 +11,7 @@ export interface LineSilenceOptions {
 }
 
 /**
- * Tells those who wait for home that nothing comes from there, long before the line counts as cut. The line stays: one that only lost some
+ * Tells those who wait for the core that nothing comes from there, long before the link counts as down. The link stays: one that only lost some
  * packets goes on, with the files that cross it.
  */
 export class LinkSilence {

@@ -1,5 +1,5 @@
 /**
- * Connections within the line: what people at an edge node ask home, and their files. Each is a stream of bytes, so that HTTP needs to
+ * Connections within the link: what people at an edge node ask the core, and their files. Each is a stream of bytes, so that HTTP needs to
  * know nothing of the line, and gives way to messages.
  *
  * A binary frame is a type, the number of a stream (4 bytes), and what belongs to it:
@@ -30,7 +30,7 @@ const mostStreams = 20_000
 /** Short frames that wait for the line: an end that does not take them loses it. */
 const maxQueuedMessages = 20_000
 
-/** What home is told of a stream. */
+/** What the core is told of a stream. */
 export interface StreamAbout {
   /** Address of the client at the edge; empty: not known. */
   from: string

@@ -1,15 +1,15 @@
 /**
- * What home and an edge node say to each other, as JSON texts over one compressed WebSocket that the edge opens to the HTTPS port
- * of any node at home.
+ * What the core and an edge node say to each other, as JSON texts over one compressed WebSocket that the edge opens to the HTTPS port
+ * of any core node.
  *
- * 1. Home says `hello` with a nonce.
+ * 1. The core says `hello` with a nonce.
  * 2. The edge answers `follow`: a proof of its key over the nonce (DPoP, RFC 9449). Each end closes the link if the other's
  *    version is too old.
- * 3. Home says `known`, and the edge says what it has: `place`. Until then home takes no more than a few KB.
- * 4. Home sends `state` frames with everything that is newer, and from then on whatever changes. One with an
- *    index ends a state that home had: the edge stores all up to it in one transaction, and then tells its clients.
+ * 3. The core says `known`, and the edge says what it has: `place`. Until then the core takes no more than a few KB.
+ * 4. The core sends `state` frames with everything that is newer, and from then on whatever changes. One with an
+ *    index ends a state that the core had: the edge stores all up to it in one transaction, and then tells its clients.
  * 5. The edge shows who has signed in there (`show`), and says what they write (`say`) and how far they have read (`marks`).
- * 6. Home answers in `state` frames, never before the entries that an answer is about.
+ * 6. The core answers in `state` frames, never before the entries that an answer is about.
  *
  * A cluster member that cannot write answers a site's `place` with `read-only`. That link never becomes live, and omits steps 5 and 6.
  *
@@ -25,7 +25,7 @@ import type { WireEntry } from './entry-codec.ts'
 import type { ReplicatedKind } from './replicated-tables.ts'
 
 export const edgePath = '/edge/v1'
-/** In the data folder of an edge node: what a restored home cannot take back. */
+/** In the data folder of an edge node: what a restored core cannot take back. */
 export const unreturnedFile = 'unreturned.jsonl'
 
 export type WireRecord =
@@ -67,16 +67,16 @@ export interface StateFrame {
   t: 'state'
   /** Time of the newest commit, ms since 1970. */
   at: number
-  /** What was said up to here is the state of home at this index. */
+  /** What was said up to here is the state of the core at this index. */
   index?: number
-  /** The edge has all that home has, and may speak. */
+  /** The edge has all that the core has, and may speak. */
   live?: true
-  /** Version of home; all records come, and those that do not are gone. */
+  /** Version of the core; all records come, and those that do not are gone. */
   all?: string
   /** With `all`: the `edgeVersion` that this full copy was made for. */
   copiedFor?: string | undefined
   branches?: WireTimelines
-  /** Entries after these are no more at home. */
+  /** Entries after these are no more at the core. */
   back?: [channelNo: number, head: number][]
   /** With `back`: the number of this edge node, which its own entries have. */
   edgeNo?: number
@@ -115,7 +115,7 @@ export interface TellOptions {
 /** What an edge has. */
 export interface ReplicaPosition {
   index: number
-  /** Version of home when all records came last. */
+  /** Version of the core when all records came last. */
   version: string
   /** The edge node's own version, which a courier has no handshake to report. */
   edgeVersion?: string | undefined
@@ -127,7 +127,7 @@ export interface ReplicaPosition {
   branch: string
   /** The newest entry of each channel, by its number. */
   heads: [channelNo: number, head: number][]
-  /** When it heard of a state last, by home's clock. */
+  /** When it heard of a state last, by the core's clock. */
   at?: number | undefined
   /** Numbers of the channels that have no members there: it has not followed them since they left the scope. */
   left?: number[] | undefined
@@ -135,11 +135,11 @@ export interface ReplicaPosition {
   stale?: number[] | undefined
   /** The token hashes of a gateway's sessions with `unrecordedMark`. */
   unrecorded?: string[] | undefined
-  /** The entry that was stored last: a home that was set back while it ran has the same branch, and perhaps as many entries. */
+  /** The entry that was stored last: a core that was rolled back while it ran has the same timeline, and perhaps as many entries. */
   newest?: [channelNo: number, seq: number, name: string] | undefined
 }
 
-/** What the entry with a key is, whatever sequence it has: a home that is set back gives those again. */
+/** What the entry with a key is, whatever sequence it has: a core that is rolled back gives those again. */
 export const entryNameSql = "SELECT sender || ' ' || clientId AS name FROM message WHERE key = ?"
 
 /** In a gateway's copy of `shownOn`: the log has not yet recorded the session's use there. */
@@ -160,7 +160,7 @@ export interface SessionProof {
   nonce: string
 }
 
-/** Who wrote an entry that waits, and where: by ids, because a home that is set back gives its numbers again. */
+/** Who wrote an entry that waits, and where: by ids, because a core that is rolled back gives its numbers again. */
 export interface Writer {
   person: string
   /** When their account had changed last, as far as the edge knew. */
@@ -202,7 +202,7 @@ export type EdgeFrame =
   | { t: 'pager'; n: number; request: unknown }
   /** Answered with an EdgeCertificate. */
   | ({ t: 'certify'; n: number } & EdgeCertify)
-  /** Answered when home knows what every node had acknowledged, and has said it. */
+  /** Answered when the core knows what every node had acknowledged, and has said it. */
   | { t: 'ask'; n: number }
 
 export const isRefusal = (answer: Answer): answer is Extract<Answer, { 3: unknown }> => answer.length >= 4

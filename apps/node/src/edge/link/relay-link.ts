@@ -32,7 +32,7 @@ export interface RelayLinkOptions
   onNodes: (nodes: CoreNodes) => void
 }
 
-/** A relay's line home. It has nothing of the state, and asks for nothing of it. */
+/** A relay's link to the core. It has nothing of the state, and asks for nothing of it. */
 export class RelayLink {
   readonly name = 'line'
   readonly peers = new LinkPeers((kind, payload) => {

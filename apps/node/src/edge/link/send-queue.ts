@@ -5,12 +5,12 @@ import type { LinkSource } from './paced-link.ts'
 import type { EdgeFrame, Forwarded, TellFrame, TellOptions } from './protocol.ts'
 import { TellQueue } from './tell-queue.ts'
 
-/** Entries in one frame, at most: so many of the largest texts are within what home takes. */
+/** Entries in one frame, at most: so many of the largest texts are within what the core takes. */
 const writesPerFrame = 20
 
 export type ForwardedEntry = Forwarded<Operation>
 
-/** What an edge node has to say to home, until there is room on the line. */
+/** What an edge node has to say to the core, until there is room on the link. */
 export class SendQueue implements LinkSource {
   /** Questions, and what proves who speaks: before all words. */
   #asked: EdgeFrame[] = []

@@ -9,7 +9,7 @@ interface InChannel {
 }
 
 /**
- * Entries on their way home whose senders have no answer yet. When home is silent, or answers everything but them, they go into the outbox:
+ * Entries on their way to the core whose senders have no answer yet. When the core is silent, or answers everything but them, they go into the outbox:
  * all at once and in their order, since later ones follow them there.
  */
 export class InFlight {

@@ -43,7 +43,7 @@ export interface Signed {
   clientId: string
   proof: string
 }
-/** What became of an entry that was to be kept: it waits, did so already, or has come back from home, where it stands at this place. */
+/** What became of an entry that was to be kept: it waits, did so already, or has come back from the core, where it stands at this place. */
 export type Kept = 'new' | 'known' | { seq: number; at: number } | { refused: string }
 
 export type NewEntry = Omit<QueuedWrite, 'n' | 'proof'> & {
@@ -52,8 +52,8 @@ export type NewEntry = Omit<QueuedWrite, 'n' | 'proof'> & {
 }
 
 /**
- * What was written at the edge and home has not answered yet. Each entry is on the disk before its sender is told that it is kept,
- * and goes when home has stored or refused it.
+ * What was written at the edge and the core has not answered yet. Each entry is on the disk before its sender is told that it is kept,
+ * and goes when the core has stored or refused it.
  */
 export class Outbox {
   readonly #db: Database.Database
@@ -66,7 +66,7 @@ export class Outbox {
 
   /**
    * Keeps entries with what proves who wrote them.
-   * @param placeOf says where one stands that has come back from home
+   * @param placeOf says where one stands that has come back from the core
    */
   keep(
     entries: readonly NewEntry[],
@@ -155,7 +155,7 @@ export class Outbox {
     return this.#db.prepare(sql).raw().all() as QueuedCount[]
   }
 
-  /** Removes entries that home has answered; those that were still here. A voice is kept as long as somebody's entries wait. */
+  /** Removes entries that the core has answered; those that were still here. A voice is kept as long as somebody's entries wait. */
   answered(entries: readonly number[]): QueuedWrite[] {
     const remove = this.#db.prepare(`DELETE FROM waiting WHERE n = ? RETURNING ${entryColumns}`)
     return this.#db.transaction(() => {
@@ -187,12 +187,12 @@ export class Outbox {
       .run(tokenHash, personNo)
   }
 
-  /** Hashes of the tokens of sessions that have ended here, and perhaps not at home. */
+  /** Hashes of the tokens of sessions that have ended here, and perhaps not at the core. */
   signedOut(): string[] {
     return this.#db.prepare('SELECT tokenHash FROM ended').pluck().all() as string[]
   }
 
-  /** Those that home can end: it has what their people wrote, but for the entries that it has put off. */
+  /** Those that the core can end: it has what their people wrote, but for the entries that it has put off. */
   toEnd(putOff: readonly number[]): string[] {
     return this.#db
       .prepare(
@@ -206,7 +206,7 @@ export class Outbox {
     this.#db.prepare('DELETE FROM ended WHERE tokenHash = ?').run(tokenHash)
   }
 
-  /** Remembers whose marks home lacks; the marks themselves are in the state. */
+  /** Remembers whose receipts the core lacks; the receipts themselves are in the state. */
   moved(receipts: readonly ReceiptRow[]): void {
     const insert = this.#db.prepare(
       'INSERT INTO moved (channelNo, personNo) VALUES (?, ?) ON CONFLICT DO NOTHING',

@@ -30,15 +30,15 @@ import type { Attachments } from './attachments.ts'
 import type { Batch, BatchRow, Kept, QueuedCount, QueuedWrite, Signed, Skipped } from './outbox.ts'
 import { unreturnedText } from './undelivered-file.ts'
 
-/** Entries that are at home without an answer: as many as it answers in about this time, so that urgent ones are soon the next. */
+/** Entries that are at the core without an answer: as many as it answers in about this time, so that urgent ones are soon the next. */
 const answeredMs = 500
 const fewest = 20
 const most = 500
 
-/** Gets the answer of home; null: the line was cut before. */
+/** Gets the answer of the core; null: the link went down before. */
 export type Answered = (answer: Answer | null) => void
 
-/** What goes home with an entry that has waited. */
+/** What goes to the core with an entry that has waited. */
 export type Waited = [at: number, proof: string | null, writer: Writer | null]
 export const waitedOf = ({ at, proof, writer }: QueuedWrite): Waited => [
   at,
@@ -82,14 +82,14 @@ export interface QueuedWritesOptions {
   attachments?: () => Attachments | null
 }
 
-/** What was written here and has not come home: kept on the disk, and sent in its order when the line is back. */
+/** What was written here and has not come to the core: kept on the disk, and sent in its order when the link is back. */
 export class QueuedWrites {
   readonly #o: QueuedWritesOptions
   /** Queued entries by author number, then by channel number. */
   readonly #counts = new Map<number, Map<number, number>>()
-  /** Of whom home does not know that they were here: what they wrote waits until they sign in again. */
+  /** Of whom the core does not know that they were here: what they wrote waits until they sign in again. */
   readonly #muted = new Set<number>()
-  /** Entries that home has put off, by number: until when, on the monotonic clock. */
+  /** Entries that the core has put off, by number: until when, on the monotonic clock. */
   readonly #putOff = new Map<number, number>()
   #toKeep: (Unanswered & Pick<Writer, 'splitFrom'>)[] = []
   #isReplaying = false

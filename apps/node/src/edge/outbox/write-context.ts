@@ -1,4 +1,4 @@
-/** Whose the entries in the outbox are, also when home is set back to an earlier state. */
+/** Whose the entries in the outbox are, also when the core is rolled back to an earlier state. */
 
 import { operations } from '@holdfast/api/contract/operations'
 import type { RowReader } from '../../state/authors.ts'
@@ -21,7 +21,7 @@ const namedBy = (state: RowReader, { personNo, channelNo }: Numbers) =>
 const nameAt = (state: RowReader, channelNo: number, seq: number) =>
   state.all<{ name: string }>(entryNameSql, messageKey(channelNo, seq))[0]?.name
 
-/** By which home sees whether it still has what it sent last. */
+/** By which the core sees whether it still has what it sent last. */
 export function newestOf(state: RowReader): Pick<ReplicaPosition, 'newest'> {
   const [last] = state.all<{ no: number; head: number }>(
     'SELECT no, head FROM channel ORDER BY lastAt DESC LIMIT 1',
@@ -65,7 +65,7 @@ export function asShown(state: RowReader, entry: QueuedWrite): QueuedWrite {
   return { ...entry, command: operationText({ ...parseOperation(entry.command), ...numbers }) }
 }
 
-/** Messages, and last edits of older ones, that were written here and that home has lost: they go home again, to be set aside for their senders. */
+/** Messages, and last edits of older ones, that were written here and that the core has lost: they go to the core again, as undelivered messages. */
 export function undoneBy(state: RowReader, { back = [], edgeNo = 0 }: StateFrame): NewEntry[] {
   const rowAt = (key: number) => state.all<RolledBackRow>('SELECT * FROM message WHERE key = ?', key)[0]
   const sql = 'SELECT * FROM message WHERE key > ? AND key < ? AND edge = ? ORDER BY key'

@@ -1,5 +1,5 @@
 /**
- * Tables that belong to a channel, and come to an edge node with its record, each as a whole list. Whatever changes one at home
+ * Tables that belong to a channel, and come to an edge node with its record, each as a whole list. Whatever changes one at the core
  * says `changed('channel', id)`. Changes to single members come as deltas instead (`member-deltas.ts`).
  */
 import type Database from 'better-sqlite3'
@@ -8,7 +8,7 @@ import { messageKey, seqOf } from '../../state/keys.ts'
 
 /** Both ends prepare their statements once. */
 interface ChannelList<Item> {
-  /** At home. */
+  /** At the core. */
   reader(db: Database.Database): (channel: ChannelRecord) => Item[]
   /** At the edge node; the items take the place of those that it had. */
   writer(db: Database.Database): (channel: Pick<ChannelRecord, 'id' | 'no'>, items: Item[]) => void

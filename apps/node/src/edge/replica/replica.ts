@@ -50,8 +50,8 @@ export interface Followed {
 }
 
 /**
- * The state of home as an edge has it: rows are stored as they come, and nothing is decided here. The database has the schema of
- * home's, so that whatever reads it works at both.
+ * The state of the core as an edge has it: rows are stored as they come, and nothing is decided here. The database has the schema of
+ * the core's, so that whatever reads it works at both.
  */
 export class Replica implements RowReader {
   readonly #db: Database.Database
@@ -77,7 +77,7 @@ export class Replica implements RowReader {
     return this.#one<{ at: number }>('SELECT at FROM applied').at
   }
 
-  /** Why home does not accept this edge any more; null: it does. */
+  /** Why the core does not accept this edge any more; null: it does. */
   get refused(): string | null {
     return this.#ownSetting('refused')
   }
@@ -335,7 +335,7 @@ export class Replica implements RowReader {
       changed.more.push({ e: 'changed', kind: 'messages', id })
       return
     }
-    // What came before the first entry that is here stays at home.
+    // What came before the first entry that is here stays at the core.
     const floor = channel.head < first - 1 ? first : 1
     this.#run(
       'UPDATE channel SET head = ?, lastAt = coalesce(?, lastAt), floor = max(floor, ?) WHERE no = ?',
@@ -349,7 +349,7 @@ export class Replica implements RowReader {
       changed.more.push({ e: 'entries', channelNo, head, count: texts.length, text: texts.join(',') })
   }
 
-  /** Stores an entry, again if home has changed it; the text of its frame. */
+  /** Stores an entry, again if the core has changed it; the text of its frame. */
   #storeEntry(
     { channelNo, channelId, seq }: { channelNo: number; channelId: string; seq: number },
     entry: ReplicatedEntry,
@@ -433,6 +433,6 @@ const upsert = (table: ReplicatedKind, names: readonly string[]): string =>
   `INSERT INTO "${table}" (${names.map((name) => `"${name}"`).join(', ')}) VALUES (${names.map(() => '?').join(', ')})
    ON CONFLICT (${keySql(table)}) DO UPDATE SET ${names.map((name) => `"${name}" = ${newValue(table, name)}`).join(', ')}`
 
-/** Less of a channel's past may be here than at home. */
+/** Less of a channel's history may be here than at the core. */
 const newValue = (table: string, name: string): string =>
   name === 'floor' ? `max("${table}".floor, excluded.floor)` : `excluded."${name}"`

@@ -1,5 +1,5 @@
 /**
- * Requests that an edge node has admitted (onward.ts) and hands on to home within its line, as they came and with the credentials of their senders: home checks these,
+ * Requests that an edge node has admitted (onward.ts) and forwards to the core within its link, as they came and with the credentials of their senders: the core checks these,
  * and the edge is not believed. While the line is cut, the edge answers what can be read from its copy, and says of the rest that it has to wait.
  */
 import { type ClientRequest, request as httpRequest, type IncomingMessage } from 'node:http'
@@ -31,7 +31,7 @@ const signInBytes = 64 * 1024
 /** What an answer takes at least. */
 const answerHeadBytes = 1024
 
-/** A request that home has begun to answer. */
+/** A request that the core has begun to answer. */
 interface Sent {
   answer: IncomingMessage
   /** The text of a request to sign in; null: it is another one. */
@@ -40,11 +40,11 @@ interface Sent {
 
 export interface CoreRequestsOptions {
   quota: LinkQuota
-  /** A connection to home; null while the line is cut. @throws HoldfastError `busy` when it may carry no more for now */
+  /** A connection to the core; null while the link is down. @throws HoldfastError `busy` when it may carry no more for now */
   connect: (about: StreamAbout, meter?: Meter) => Duplex | null
   /** Whether the line is there. */
   isOpen: () => boolean
-  /** Tells when nothing comes from home, until what is returned is called. */
+  /** Tells when nothing comes from the core, until what is returned is called. */
   whenSilent: (onSilence: () => void) => () => void
   /** Home has accepted somebody's password; their answer ends when this does. Null: nothing of it is kept here. */
   onSignIn: ((signedIn: SignedIn) => Promise<void>) | null
@@ -60,13 +60,13 @@ export class CoreRequests implements CoreProxy {
 
   /** Whether a request is handed on. Calls are answered here while the line is cut, if only to say so. */
   answers(path: string): boolean {
-    // What this machine's own programs ask is about this node. Nothing else gets past home in one batch with it.
+    // What this machine's own programs ask is about this node. Nothing else gets past the core in one batch with it.
     if (path.startsWith(trpcPrefix))
       return this.#o.isOpen() && !proceduresOf(path).every((procedure) => procedure.startsWith('local.'))
     return isForSessions(path)
   }
 
-  /** Whether a file goes home over a connection. That may take long; home cuts it when nothing comes any more. */
+  /** Whether a file goes to the core over a connection. That may take long; the core cuts it when nothing comes any more. */
   isUploading(socket: Duplex): boolean {
     return this.#uploading.has(socket)
   }
@@ -102,7 +102,7 @@ export class CoreRequests implements CoreProxy {
     }
   }
 
-  /** Resolves when the answer begins. @throws HoldfastError why home does not answer */
+  /** Resolves when the answer begins. @throws HoldfastError why the core does not answer */
   async #send(
     { request, response, openBody, body, personId, tap, isUrgent }: Admitted,
     isKnownHere: boolean,
@@ -138,7 +138,7 @@ export class CoreRequests implements CoreProxy {
     const received = question === null ? null : gather(answer)
     // The connection that it came over was for this answer alone.
     const { connection: _, 'keep-alive': __, ...headers } = answer.headers
-    // As at home, another request then costs another connection, of which an address has few.
+    // As at the core, another request then costs another connection, of which an address has few.
     if (answer.statusCode === errorStatus['rate-limited']) response.setHeader('Connection', 'close')
     // With it the client would not wait for the end.
     if (question !== null) delete headers['content-length']
@@ -176,7 +176,7 @@ export class CoreRequests implements CoreProxy {
     asked.end()
   }
 
-  /** @throws HoldfastError why it does not go home */
+  /** @throws HoldfastError why it does not go to the core */
   #ask(request: IncomingMessage, personId: string | null, use: StreamPurpose | 'urgent'): ClientRequest {
     const { method = 'GET', url: path = '/' } = request
     const line = this.#connect(request, personId, use)

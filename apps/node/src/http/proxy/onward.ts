@@ -1,5 +1,5 @@
 /**
- * Requests that are answered elsewhere: at home, or in another process of this node. They are admitted here first, by the code that admits
+ * Requests that are answered elsewhere: at the core, or in another process of this node. They are admitted here first, by the code that admits
  * those which are answered here, and handed on in the place of the work. Who answers checks them again.
  */
 import type { IncomingMessage } from 'node:http'

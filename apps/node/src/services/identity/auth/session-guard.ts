@@ -186,7 +186,7 @@ export class SessionGuard {
   }
 
   /**
-   * For an edge node at which somebody signed in while its line was cut, in a session that home does not know: their device stands for
+   * For an edge node at which somebody signed in while its link went down, in a session that the core does not know: their device stands for
    * them, for as long as that is possible.
    * @throws HoldfastError `proof-invalid`, `device-revoked`, `session-ended`
    */
@@ -332,7 +332,7 @@ export class SessionGuard {
 
   /**
    * The live session of a token, by its hash.
-   * @param remote whose budget it uses at an edge node when home has to be asked
+   * @param remote whose budget it uses at an edge node when the core has to be asked
    * @throws HoldfastError
    */
   async find(tokenHash: string, unknown?: () => HoldfastError, remote = ''): Promise<SessionRecord> {

@@ -135,7 +135,7 @@ export class Passkeys {
   }
 
   /**
-   * Host name of the edge node on whose page a passkey says it was shown; null: at home, and it counts from everywhere.
+   * Host name of the edge node on whose page a passkey says it was shown; null: at the core, and it counts from everywhere.
    * @throws HoldfastError `proof-invalid`
    */
   edgePageOf({ response }: PasskeyResponse): string | null {

@@ -117,7 +117,7 @@ export class CaService implements CaApi {
   private laggards(id: string): { laggards: CaLaggard[]; others: number } {
     const { people, sessions, edges } = this.o.directory
     const names = new Map([...people.values()].map((person) => [person.id, person.displayName]))
-    // One that is cut off until the end does not know home afterwards.
+    // One that is cut off until the end does not know the core afterwards.
     const cutOff = [...edges.values()]
       .filter(({ key, node }) => key !== null && node === null)
       .map(({ id: sessionId, name, metAt, createdAt }) => ({

@@ -49,7 +49,7 @@ export type DiscoveryOptions = {
   log: DiscoveryLog
   /** SHA-256 (hex) of the public key that the cluster knows for a node id; undefined when it knows no such node. */
   memberKey?: (nodeId: string) => string | undefined
-  /** At an edge node: the nodes at home, which cannot be heard on its networks. */
+  /** At an edge node: the core nodes, which cannot be heard on its networks. */
   others?: () => readonly OtherNode[]
   /** Told when somebody at this address and port says to be this node, or one of `formerIds`: a hint, that may be forged. */
   onCopy?: (address: string, port: number) => void

@@ -9,19 +9,19 @@ import { messageSchema, type TopologyMessage, topologyKind } from './reports.ts'
 export interface EdgeWaysOptions {
   edgeId: string
   kind: 'edge' | 'relay'
-  /** The line home. */
+  /** The link to the core. */
   line: {
     peers: Pick<LinkPeers, 'send' | 'on' | 'onStale'>
     state: { isLive: boolean; url: string; waiting: number }
   }
-  /** The nodes at home. */
+  /** The core nodes. */
   members: () => Addressed[]
   clock: Clock
-  /** PEM of the authorities that home's certificates are of. */
+  /** PEM of the authorities that the core's certificates are of. */
   authorities: () => string
 }
 
-/** At an edge node or relay: tries every node at home, so that its people know before the one that it follows fails, and tells home. */
+/** At an edge node or relay: tries every core node, so that its people know before the one that it follows fails, and tells the core. */
 export class EdgeWays implements Part {
   readonly name = 'ways'
   readonly committed = { node: () => this.membersChanged() }

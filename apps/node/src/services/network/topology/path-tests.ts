@@ -38,7 +38,7 @@ export interface PathTestsOptions {
   ways: () => Way[]
   /** How a way is tried; null: it is in use now, and open. */
   door: (way: Way) => Omit<Door, 'host' | 'port'> | null
-  /** Messages and changes that wait here for the line home. */
+  /** Messages and changes that wait here for the link to the core. */
   waiting: () => number
   tell: (report: Report) => void
   clock: Clock

@@ -1,4 +1,4 @@
-/** What nodes tell of their ways to the others: members to each other, edge nodes on their line home. */
+/** What nodes tell of their ways to the others: members to each other, edge nodes on their link to the core. */
 
 import { optionalTexts } from '@holdfast/api/contract/texts-schema'
 import { type PortName, portNames } from '@holdfast/api/contract/topology'

@@ -27,7 +27,7 @@ export async function* returnQueueOfRemoved(
   }
 }
 
-/** A refusal, unless the entry had come home before. */
+/** A refusal, unless the entry had come to the core before. */
 const answerTo = (
   forwardedWrites: ForwardedWrites,
   { n, command }: { n: number; command: unknown },

@@ -175,7 +175,7 @@ export class Feed {
       .all(edgeId) as string[]
   }
 
-  /** A record as it is now, or that it is gone; null: it does not leave home. */
+  /** A record as it is now, or that it is gone; null: it does not leave the core. */
   record(kind: ReplicatedKind, id: string): WireRecord | null {
     if (kind === 'setting' && !isSentAsStored(id)) return null
     const values = this.#rows.get(kind)?.get(...keyOf(kind, id)) as unknown[] | undefined

@@ -86,7 +86,7 @@ export class TestEdge implements Disposable {
     for (const effect of effects) if (effect.e === 'marks') this.#follower?.moved(effect.marks)
   }
 
-  /** As home's node does when a group has changed. */
+  /** As the core's node does when a group has changed. */
   rescope(): void {
     this.#follower?.rescope()
   }

@@ -45,7 +45,7 @@ const againMs = 100
 const putOffMs = 3_600_000
 const dayMs = 86_400_000
 
-/** Whether home may take the same entry later: nothing of it is decided. */
+/** Whether the core may take the same entry later: nothing of it is decided. */
 export const isForNow = ({ code }: HoldfastError): boolean => isTransient(code) || code === 'disk-full'
 
 export interface ForwardedWritesOptions {

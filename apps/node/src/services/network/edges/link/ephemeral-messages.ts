@@ -25,7 +25,7 @@ interface Hearers {
   timelineWriter: { core: Pick<CoreSubmission, 'fromEdge'> }
 }
 
-/** An edge node tells how it reaches the nodes at home; who is there and who types, of people who have signed in there; a gateway its load. */
+/** An edge node tells how it reaches the core nodes; who is there and who types, of people who have signed in there; a gateway its load. */
 export function told(
   { presence, typing, topology, loads, edgeCalls, edgeAlerts, heartbeats, timelineWriter }: Hearers,
   { edge, line }: { edge: EdgeRecord; line: Pick<EdgeLink, 'follower' | 'tell'> },

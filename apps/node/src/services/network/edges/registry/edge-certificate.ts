@@ -22,7 +22,7 @@ const loopback = { hostnames: ['localhost'], ipAddresses: ['127.0.0.1', '::1'] }
 
 /**
  * Issues the certificates with which an edge node serves its clients: for its own name, and for the addresses that it says it has,
- * but none of a node at home, nor the name of another edge node, which it could pretend to be. A gateway stands in for the nodes, and may have
+ * but none of a core node, nor the name of another edge node, which it could pretend to be. A gateway stands in for the nodes, and may have
  * their public names.
  * @throws HoldfastError `busy` on a node that does not vote yet
  */
