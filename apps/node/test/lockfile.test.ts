@@ -25,3 +25,7 @@ test('every package with a binary for Linux on x64 is locked for arm64 too, in t
 test('every package is locked with its hash', () => {
   for (const [path, { integrity }] of installed) expect(integrity, path).toMatch(/^sha512-/)
 })
+
+test('no workspace has its own node_modules, which would rule out the fast installation', () => {
+  expect(installed.map(([path]) => path).filter((path) => !path.startsWith('node_modules/'))).toEqual([])
+})
