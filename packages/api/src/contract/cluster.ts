@@ -49,10 +49,10 @@ export const clusterAdmit = z.object({
   httpsPort: portSchema,
   peerPort: portSchema,
   raftPort: portSchema,
-  /** The key by which the members are to know it: P-256, SPKI, DER, base64. */
-  publicKey: z.base64().length(publicKeyCharacters),
+  /** The key by which the members are to know it: P-256, SPKI, DER, base64. Optional, so that a node that is too old is told to update. */
+  publicKey: z.base64().length(publicKeyCharacters).optional(),
   /** The key with which it serves clients, in the same form. */
-  webKey: z.base64().length(publicKeyCharacters),
+  webKey: z.base64().length(publicKeyCharacters).optional(),
 })
 export type ClusterAdmit = z.output<typeof clusterAdmit>
 

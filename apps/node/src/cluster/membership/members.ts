@@ -33,6 +33,8 @@ const farewellMs = 1500
 /** Uses the global timer, because the fake timers of the tests do not replace `node:timers/promises`. */
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))
 
+type Candidate = ClusterAdmit & { publicKey: string; webKey: string }
+
 export class Members {
   private readonly core: Authority
   private readonly cluster: ClusterNode
@@ -60,19 +62,22 @@ export class Members {
   async admit(value: ClusterAdmit, remote: string): Promise<Admission> {
     assertJoinable(value, this.cluster)
     assertOneState(this.cluster)
+    const { publicKey, webKey } = value
+    if (publicKey === undefined || webKey === undefined)
+      throw new HoldfastError('bad-request', 'The new node sent no keys; update it to this version.')
     // Two requests at the same moment would both find no learner.
     if (this.admitting) throw joins('Another node')
     this.admitting = true
     try {
       await this.assertNobodyElseLearns(value)
       this.assertVotersThere(value)
-      return await this.takeIn(value, remote)
+      return await this.takeIn({ ...value, publicKey, webKey }, remote)
     } finally {
       this.admitting = false
     }
   }
 
-  private async takeIn(value: ClusterAdmit, remote: string): Promise<Admission> {
+  private async takeIn(value: Candidate, remote: string): Promise<Admission> {
     const { core } = this
     const { secret, nodeId, nodeName, publicKey, webKey: _, ...where } = value
     const key = hashOf(publicKey)
@@ -318,7 +323,7 @@ export class Members {
 
   /** The response contains only certificates for the node's own keys. It receives the CA keys over the peer link once it is a voter. */
   private async admission(
-    { nodeId, nodeName, address, publicKey, webKey }: ClusterAdmit,
+    { nodeId, nodeName, address, publicKey, webKey }: Candidate,
     members: readonly EtcdMember[],
   ): Promise<Admission> {
     const { core, cluster } = this
