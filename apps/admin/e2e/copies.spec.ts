@@ -38,7 +38,7 @@ test('a node that was set back says which messages are gone; a copy of it leaves
   await signIn(context, copy)
   await page.goto(copy.url)
   // Both are on one machine, where their beacons do not meet: this says where to look, as one would.
-  const asks = JSON.stringify({ ask: 'x'.repeat(20), port: copy.port })
+  const asks = JSON.stringify({ ask: 'x'.repeat(20), nodeId: '', port: copy.port })
   await context.request.get(`${node.url}/trpc/copies.facts?input=${encodeURIComponent(asks)}`)
   await expect(page.getByRole('button', { name: 'Keep this copy' })).toBeVisible({ timeout: 60_000 })
   await expectAccessible(page)

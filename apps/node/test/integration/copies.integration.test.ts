@@ -95,7 +95,7 @@ test('two running copies: one takes no changes until a person decides, and can b
     at(each).channels.update.mutate({ id: channel, topic: name })
 
   // As a beacon would: it only says where to look.
-  const asks = { ask: 'x'.repeat(20), port: copy.port }
+  const asks = { ask: 'x'.repeat(20), nodeId: '', port: copy.port }
   await node.http().call(`/trpc/copies.facts?input=${encodeURIComponent(JSON.stringify(asks))}`)
   await eventually('the copy gives way', async () => (await at(copy).copies.get.query())?.held === true)
   await eventually('both say so', async () => (await alertOf(node)).includes('this node stays active'))
@@ -153,7 +153,7 @@ test('a second running copy of a member leaves the cluster to the first, and has
   await eventually('the member writes', async () => (await isWritable(first)) === true)
   const ports = await newPorts()
   await using copy = await startLater({ dataDir, port: ports.https, flags: portFlags(ports) })
-  const asks = { ask: 'x'.repeat(20), port: copy.port }
+  const asks = { ask: 'x'.repeat(20), nodeId: '', port: copy.port }
   await first.http().call(`/trpc/copies.facts?input=${encodeURIComponent(JSON.stringify(asks))}`)
   const found = () => cluster.api(copy).copies.get.query()
   await eventually('the copy gives way', async () => {
