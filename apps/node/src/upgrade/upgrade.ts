@@ -1,5 +1,6 @@
 /** Converts the rows that earlier releases stored in cluster.db. DESIGN.md has the rules for a step. */
-import type Database from 'better-sqlite3'
+import { explain, OpenError } from '@holdfast/db'
+import Database from 'better-sqlite3'
 import { readSetting } from '../state/settings/settings.ts'
 import { rekeyAlertMutes } from './alert-mutes.ts'
 import { dropConversationNames } from './conversation-names.ts'
@@ -20,11 +21,19 @@ const steps: readonly UpgradeStep[] = [
   { run: dropRetiredSettings, on: 'all' },
 ]
 
-/** Call it after `migrate`, and before anything reads the state. If a step throws, nothing is changed. */
+/**
+ * Call it after `migrate`, and before anything reads the state. If a step throws, nothing is changed.
+ * @throws OpenError if the database is damaged or cannot be written
+ */
 export function upgradeState(db: Database.Database, list: readonly UpgradeStep[] = steps): void {
-  // An edge node stores this setting with the first rows that it receives.
-  const isPartial = typeof readSetting(db, 'followed') === 'string'
-  db.transaction(() => {
-    for (const { run, on } of list) if (on === 'all' || !isPartial) run(db)
-  }).immediate()
+  try {
+    // An edge node stores this setting with the first rows that it receives.
+    const isPartial = typeof readSetting(db, 'followed') === 'string'
+    db.transaction(() => {
+      for (const { run, on } of list) if (on === 'all' || !isPartial) run(db)
+    }).immediate()
+  } catch (error) {
+    if (!(error instanceof Database.SqliteError)) throw error
+    throw new OpenError(db.name, explain(db.name, error), { cause: error })
+  }
 }

@@ -140,18 +140,22 @@ test('a database file that is none', async () => {
   )
 })
 
-test('regression: a database that is damaged inside ends the start, which waited for ever', async () => {
+// The upgrade steps read the first table, and only the writer reads the second.
+test.each([
+  ['person', 'is damaged'],
+  ['device', 'cannot be read'],
+])('regression: a damaged table %s ends the start with the remedy', async (table, problem) => {
   const folder = freshFolder()
   const file = join(folder, 'cluster.db')
   const db = openDatabase(file, { role: 'writer' })
-  const page = db.prepare("SELECT rootpage FROM sqlite_schema WHERE name = 'person'").pluck().get() as number
+  const page = db.prepare('SELECT rootpage FROM sqlite_schema WHERE name = ?').pluck().get(table) as number
   db.pragma('wal_checkpoint(TRUNCATE)')
   db.close()
   const bytes = readFileSync(file)
   bytes.fill(0xee, (page - 1) * 4096, page * 4096)
   writeFileSync(file, bytes)
   expect(oneLine(await start(folder))).toMatch(
-    /cluster\.db cannot be read \(.*malformed.*\): restore cluster\.db from a backup/,
+    new RegExp(`cluster\\.db ${problem} \\(.*malformed.*\\): restore cluster\\.db from a backup`),
   )
 })
 
