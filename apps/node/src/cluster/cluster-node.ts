@@ -313,7 +313,7 @@ export class ClusterNode {
       material: this.keys.forPeers,
       generation: () => this.generation,
       memberOf: (nodeId) => this.roster.member(nodeId),
-      whyTooOld: (nodeId) => this.o.versionGuard.refusalOf(nodeId),
+      whyTooOld: (nodeId) => this.versions.refusalOf(nodeId),
       index: () => this.log.index,
       status: () => this.ownStatus(),
       calls: core.nodeCalls.forMembers,

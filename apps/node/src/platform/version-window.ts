@@ -20,6 +20,11 @@ export const oldestCompatible = (version: string): string =>
 export const isTooOld = (version: string, newer: string): boolean =>
   isVersion(version) && isVersion(newer) && compareVersions(version, oldestCompatible(newer)) < 0
 
+/** Whether a version has a lower major or minor number than another. */
+export const isEarlierRelease = (version: string, other: string): boolean =>
+  isVersion(version) &&
+  (majorVersion(version) - majorVersion(other) || minorVersion(version) - minorVersion(other)) < 0
+
 /** @returns the refusal, which names the update to make; null if the node may run beside the newer version */
 export function whyTooOld({ name, version }: NodeVersion, newer: string): NodeText | null {
   if (!isTooOld(version, newer)) return null
@@ -47,12 +52,15 @@ export class VersionGuard {
   check(id: string, node: NodeVersion): string | null {
     const refusal = whyTooOld(node, this.#version)
     if (refusal === null) this.forget(id)
-    else if (inEnglish(refusal) !== this.refusalOf(id)) {
-      this.#logger.error(inEnglish(refusal))
-      this.#refusals.set(id, refusal)
-      this.#report()
-    }
+    else this.refuse(id, refusal)
     return this.refusalOf(id)
+  }
+
+  refuse(id: string, refusal: NodeText): void {
+    if (inEnglish(refusal) === this.refusalOf(id)) return
+    this.#logger.error(inEnglish(refusal))
+    this.#refusals.set(id, refusal)
+    this.#report()
   }
 
   refusalOf(id: string): string | null {

@@ -15,6 +15,8 @@ import { releases } from './release-build.ts'
 const release = releases.findLast((each) => isTooOld(each.version, version))!
 const refusal = (subject: string) =>
   `${subject} runs version ${release.version}, which is too old to work with ${version}. Update it to ${oldestCompatible(version)} or later first.`
+const memberRefusal = (name: string) =>
+  `The node ${name} runs version ${release.version}, but a cluster that skips ${oldestCompatible(version)} needs ${version} on every member. Update it to ${version}.`
 const logged = (node: TestNode, text: string) => expect.poll(() => node.log).toContain(text)
 const alertAt = async (node: TestNode, { token }: Person) =>
   (await node.api(token).overview.status.query()).alerts.find(({ code }) => code === 'version-gap')?.message
@@ -137,15 +139,23 @@ describe(`nodes of ${release.version}`, { tags: 'full', timeout: 600_000 }, () =
     }
 
     await update(first)
-    await logged(first, refusal('The node node2'))
+    await logged(first, memberRefusal('node2'))
     const readiness = await first.http().call('/readyz')
-    expect([readiness.status, JSON.parse(readiness.body).reason]).toEqual([503, refusal('The node node2')])
+    expect([readiness.status, JSON.parse(readiness.body).reason]).toEqual([
+      503,
+      expect.stringContaining(memberRefusal('node2')),
+    ])
     await cluster.writesWithout(first)
     await sayAt(second, 'by the old majority')
 
     await update(second)
     await cluster.allSay('the updated members write', ({ writable }) => writable, [first, second])
-    await expect.poll(() => alertAt(first, owner)).toBe(refusal('The node node3'))
+    await expect.poll(() => alertAt(first, owner)).toContain(memberRefusal('node3'))
+    expect((await cluster.view(first)).members).toMatchObject([
+      { version },
+      { version },
+      { version: release.version, refusal: expect.stringContaining(memberRefusal('node3')) },
+    ])
     // The old member cannot apply this command.
     await sayAt(first, 'by the new majority')
     await logged(first, 'The state of node3 differs')

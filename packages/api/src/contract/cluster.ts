@@ -157,6 +157,8 @@ export interface ClusterMember {
   /** What was heard of it in the last seconds: its etcd in Raft, the link from this node to it. */
   contact: { raft: boolean; link: boolean }
   version: string
+  /** Why this node refuses the member for its version, with the step to take. */
+  refusal?: string
   /** Newest applied entry of the log. */
   index: number
   /** Newest entry that is on its disk whatever happens. */

@@ -181,6 +181,8 @@ export function paceLines(pace: Pace | undefined): string[] {
 
 /** Problems of one member, a line each. */
 function troubles(view: ClusterView, member: ClusterMember, nowMs: number): string[] {
+  // Its other symptoms follow from the refusal, and their remedies would not help.
+  if (member.refusal !== undefined) return [red(member.refusal)]
   const lines: string[] = []
   const seen = member.lastSeenAt === null ? 'never seen' : `last seen ${age(member.lastSeenAt, nowMs)} ago`
   if (member.state === 'unreachable') lines.push(seen)

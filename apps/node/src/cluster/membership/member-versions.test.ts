@@ -33,6 +33,7 @@ async function cluster(...members: [recorded: string, runs: string | null][]) {
   const versions = new MemberVersions(
     { version: own, versionGuard },
     {
+      nodeId: self.nodeId,
       nodes: others.map(({ recorded, peer }) => ({ id: peer.nodeId, version: recorded })),
       peers: () => others.map(({ name, peer }) => ({ ...peer.address, name, httpsPort: 0 })),
       clientOf: ({ nodeId }) => self.clientOf(others.find(({ peer }) => peer.nodeId === nodeId)!.peer),
@@ -81,13 +82,14 @@ test.each<[string, [string, string | null][], boolean]>([
     true,
   ],
   [
-    'records that are out of date',
+    'regression: members of the previous release, which would apply the log under the recorded version’s rules',
     [
       [old, '0.5.0'],
       [old, '0.5.0'],
     ],
-    true,
+    false,
   ],
+  ['the same in a cluster of 2 with an updated member', [[old, '0.5.0']], false],
   [
     'a member that only this node would refuse',
     [
@@ -110,7 +112,11 @@ test.each<[string, [string, string | null][], boolean]>([
   expect(nodes.calls).toEqual([starts ? 'start' : 'wait'])
   const { waitsBecause } = nodes.versions
   expect(waitsBecause && inEnglish(waitsBecause)).toEqual(
-    starts ? null : expect.stringMatching(/node2(, which last ran| runs) version 0.4.0.* 0.5.0 or later/),
+    starts
+      ? null
+      : expect.stringMatching(
+          /node2(, which last ran| runs) version 0.[45].0.* (Start that node with|Update it to) 0.6.0/,
+        ),
   )
 })
 
@@ -119,10 +125,16 @@ test('a member that is too old is refused on the peer link until its update', as
   const { self, others, versions, alerts } = nodes
   const member = others[0]!
   using client = member.peer.clientOf(self)
-  await expect(client.status()).rejects.toThrow('node2 runs version 0.4.0, which is too old')
+  await expect(client.status()).rejects.toThrow(
+    'node2 runs version 0.4.0, but a cluster that skips 0.5.0 needs 0.6.0',
+  )
   expect(alerts.list()).toMatchObject([{ code: 'version-gap' }])
 
   member.runs = '0.5.0'
+  await versions.refresh()
+  await expect(client.status()).rejects.toThrow('node2 runs version 0.5.0')
+
+  member.runs = own
   await versions.refresh()
   expect(await client.status()).toEqual({ nodeId: self.nodeId })
   expect(alerts.list()).toEqual([])

@@ -135,6 +135,7 @@ function memberView(
   const member = knownMembers(cluster).find(({ id }) => id === node.memberId)
   // The stored position covers what the member reported before this node started.
   const place = cluster.positions.of(node.id)
+  const refusal = cluster.versions.refusalOf(node.id)
   const heardAt = Math.max(report?.heardAt ?? 0, link?.lastSeenAt ?? 0, place?.at ?? 0) || null
   return {
     nodeId: node.id,
@@ -150,7 +151,8 @@ function memberView(
       self ? log.ownState : report?.state,
     ),
     contact,
-    version: node.version,
+    version: cluster.versions.runningVersion(node.id) ?? node.version,
+    ...(refusal !== null && { refusal }),
     index: self ? log.index : (report?.index ?? place?.entry ?? 0),
     durableIndex: self ? log.durableIndex : (report?.durableIndex ?? place?.entry ?? 0),
     lag: 0,
