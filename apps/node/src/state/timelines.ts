@@ -63,7 +63,7 @@ export function beginRun(db: Database.Database, { random, at }: { random: string
 }
 
 /**
- * Starts a timeline in a run that was rolled back together with its process. The fork point is unknown, so only the entries from
+ * Starts a timeline in a run that was rolled back together with its memory. The fork point is unknown, so only the entries from
  * before the run count as shared.
  */
 export function beginRunAgain(db: Database.Database, { random, at }: { random: string; at: number }): void {

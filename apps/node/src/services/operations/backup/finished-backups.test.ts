@@ -141,7 +141,7 @@ test('regression: a trial restore names each file that is lost, and the cause', 
     'wrong-key': [both],
   })
   expect(problems).toContainEqual(
-    expect.stringMatching(`1 file encrypted for other keys: a \\(${both}\\). Version 0.2.0`),
+    expect.stringMatching(`1 file encrypted for other keys: a \\(${both}\\). They were rewritten when both`),
   )
 })
 
