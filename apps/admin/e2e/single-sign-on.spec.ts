@@ -91,7 +91,7 @@ test('a user signs in, re-authenticates at the provider, and then needs a second
   page,
   context,
 }) => {
-  await page.goto(`${node.url}/login?next=/single-sign-on`)
+  await page.goto(`${node.url}/login?next=${encodeURIComponent('/settings?tab=single-sign-on')}`)
   await expect(providerButton(page)).toBeVisible()
   await providerButton(page).click()
   await button(page, 'Deny').click()
