@@ -18,7 +18,9 @@ export function standingOf(cluster: ClusterNode): Standing {
   return {
     mode: 'cluster',
     isGateway: false,
-    leads: () => cluster.log.leads,
+    // Raft can elect a node whose state is far behind its log. Its jobs would act on that past state.
+    leads: () => cluster.log.leads && !cluster.log.isCatchingUp,
+    isCatchingUp: () => cluster.log.isCatchingUp,
     readOnly: () => (cluster.log.writable ? null : (cluster.log.reason ?? msg`The cluster is read-only.`)),
     notReady: () => cluster.notReadyBecause,
     isRemoved: () => cluster.isRemoved,

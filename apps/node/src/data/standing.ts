@@ -31,6 +31,8 @@ export interface Standing {
   readonly isGateway: boolean
   /** Whether this process does what one does for all: retention, checkpoints, scheduled backups. */
   leads(): boolean
+  /** Whether a cluster member is still applying the entries from before its start. */
+  isCatchingUp?(): boolean
   /** Why nothing can be changed now, in one line; null: it can. */
   readOnly(): Text | null
   /** Why this process must not serve, in one line; null: it may. */

@@ -2,6 +2,8 @@
 import { join } from 'node:path'
 import { openDatabase } from '@holdfast/db'
 import type Database from 'better-sqlite3'
+import { Directory } from '../../src/state/directory.ts'
+import { repairs } from '../../src/upgrade/repairs/repairs.ts'
 
 export interface Replica {
   /** The number of applied batches. */
@@ -25,6 +27,15 @@ const positionOf = (db: Database.Database) =>
   db.prepare('SELECT "index", lower(hex(chain)) AS chain FROM applied').get() as Omit<Replica, 'tables'>
 
 export const appliedIndex = (dataDir: string): number => read(dataDir, positionOf).index
+
+/** Whether the leader has yet to propose a repair of old data. */
+export const hasDueRepair = (dataDir: string): boolean =>
+  read(dataDir, (db) => {
+    const directory = new Directory(db)
+    directory.load()
+    const all = <T>(sql: string, ...args: unknown[]) => db.prepare(sql).all(...args) as T[]
+    return Object.values(repairs).some(({ isDue }) => isDue({ directory, all }))
+  })
 
 export const readReplica = (dataDir: string): Replica =>
   read(dataDir, (db) => {

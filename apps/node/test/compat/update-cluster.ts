@@ -11,7 +11,7 @@ import { type ClusterManifest, type ClusterMember, unpackFixture } from './fixtu
 import { FixtureClock } from './fixture-clock.ts'
 import { FixtureNode } from './fixture-node.ts'
 import { updateTakesMs } from './opened-fixture.ts'
-import { appliedIndex, type Replica, readReplica } from './replica.ts'
+import { appliedIndex, hasDueRepair, type Replica, readReplica } from './replica.ts'
 
 /** `unapplied`: no member has applied the second half of the log, as after a power cut. */
 export type Scenario = 'as-recorded' | 'unapplied'
@@ -88,6 +88,7 @@ async function update(version: string, scenario: Scenario): Promise<ClusterRepor
       const isUpdated = view.commonVersion !== version
       return isUpdated && view.members.every(({ state, lag }) => state === 'online' && lag === 0) && view
     })
+  await eventually('the repairs', async () => !hasDueRepair(folderOf(absent)))
   await settled()
   await eventually(
     'the search index',

@@ -106,6 +106,9 @@ test('a node that was away catches up by the log, and by another node when the l
   }
   await Promise.all([alone(one, 'away'), alone(two, 'too')])
   await three.restart()
+  expect(three.log.isCatchingUp).toBe(true)
+  await until('it has caught up', () => !three.log.isCatchingUp)
+  expect(three.messages()).toEqual(one.messages())
   await cluster.settled()
   await until('it takes part', () => three.log.writable)
   expect(three.messages()).toEqual(one.messages())

@@ -23,7 +23,7 @@ import { type HeardReport, NodeReports } from './node-reports.ts'
 import { ownReport } from './own-report.ts'
 import { logPrefix, newestRevision, Proposals, proposalBounds } from './proposals.ts'
 import { RevisionWaiters } from './revision-waiters.ts'
-import { TakeOver } from './take-over.ts'
+import { TakeOver, takeOverStep } from './take-over.ts'
 import { whyReadOnly } from './why-read-only.ts'
 
 /** Pauses, ms. */
@@ -70,6 +70,7 @@ export class EtcdLog implements Log {
   private restoreAsked = false
   private isRetired = false
   private takesPart = false
+  private backlogEnd = Number.POSITIVE_INFINITY
   /** This node's report about itself. */
   ownState: OwnState = 'online'
   private readonly startedAt: number
@@ -162,6 +163,11 @@ export class EtcdLog implements Log {
 
   get leads(): boolean {
     return this.probe.leads
+  }
+
+  /** Whether entries that were committed before this start are still unapplied. */
+  get isCatchingUp(): boolean {
+    return this.revision < this.backlogEnd
   }
 
   get writable(): boolean {
@@ -329,20 +335,9 @@ export class EtcdLog implements Log {
 
   /** Brings the state under this log, or asks for that of another node. */
   private async takeOver(): Promise<void> {
-    const { generation, adopts } = this.o
-    if (adopts === 'nothing') {
-      this.restore('it rejoined after losing its Raft log')
-      return
-    }
-    if (this.position?.generation === generation) return
-    if (adopts === 'member') {
-      this.restore('this node has no copy of the cluster state yet')
-      return
-    }
-    // A state of an earlier cluster is what a recovery left of it.
-    const survivor = this.position !== null
-    const revision = adopts === 'renamed' ? (this.position?.revision ?? 0) : 0
-    this.position = await this.taking.run({ t: 'adopt', generation, revision, survivor })
+    const next = takeOverStep(this.o, this.position)
+    if (typeof next === 'string') this.restore(next)
+    else if (next !== null) this.position = await this.taking.run(next)
   }
 
   /** Follows the log, and gets this start's epoch, which is greater than that of any earlier start. */
@@ -352,6 +347,7 @@ export class EtcdLog implements Log {
     this.follow()
     while (!this.stopping) {
       try {
+        this.backlogEnd = await newestRevision(this.client)
         const at = String(this.o.clock.now())
         this.proposals.begin(await this.client.put(`/boot/${this.o.nodeId}`, at, proposalBounds.writeMs))
         await this.probe.look()

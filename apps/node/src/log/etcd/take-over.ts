@@ -1,6 +1,7 @@
 import type { Logger } from '../../platform/logger.ts'
 import type { LogPosition } from '../../state/sequencer.ts'
 import type { ToWriter } from '../writer-protocol.ts'
+import type { EtcdLogOptions } from './etcd-log-options.ts'
 
 /** Between two tries, and between two lines that say so, ms. */
 const againMs = 1000
@@ -56,4 +57,17 @@ export class TakeOver {
   stop(): void {
     clearTimeout(this.timer)
   }
+}
+
+/** @returns the writer's task, or why the state must come from another node; null: the state already belongs to this log */
+export function takeOverStep(
+  { generation, adopts }: Pick<EtcdLogOptions, 'generation' | 'adopts'>,
+  position: LogPosition | null,
+): Parameters<TakeOver['run']>[0] | string | null {
+  if (adopts === 'nothing') return 'it rejoined after losing its Raft log'
+  if (position?.generation === generation) return null
+  if (adopts === 'member') return 'this node has no copy of the cluster state yet'
+  const revision = adopts === 'renamed' ? (position?.revision ?? 0) : 0
+  // A state of an earlier cluster is what a recovery left of it.
+  return { t: 'adopt', generation, revision, survivor: position !== null }
 }

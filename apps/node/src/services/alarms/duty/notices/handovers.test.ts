@@ -90,7 +90,7 @@ function facility() {
       .filter(({ from, whole }) => from === whole.from && from < clock.at)
     return starts.map(({ from, people }) => `${new Date(from).toISOString().slice(8, 13)} ${people[0].name}`)
   }
-  return { db, directory, clock, control, lead, notices, past }
+  return { db, directory, clock, control, lead, notices, past, standing: options.standing }
 }
 
 test('the update tells nobody, and downtime only those whose duty differs afterwards', async () => {
@@ -103,6 +103,18 @@ test('the update tells nobody, and downtime only those whose duty differs afterw
   await lead()
   expect(notices()).toEqual(['anna off', 'ben on'])
   expect(past()).toEqual(['04T11 anna', '04T18 ben', '05T06 anna', '05T18 ben', '06T06 anna', '06T18 ben'])
+})
+
+test('regression: a member tells nobody while it applies the entries from before its start', async () => {
+  const { clock, lead, notices, standing } = facility()
+  await lead()
+  clock.at += 8 * hourMs
+  standing.isCatchingUp = () => true
+  await lead()
+  expect(notices()).toEqual([])
+  standing.isCatchingUp = () => false
+  await lead()
+  expect(notices()).toEqual(['anna off', 'ben on'])
 })
 
 test.each([0, 1, 2, 3, 4])(

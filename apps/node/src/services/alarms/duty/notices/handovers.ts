@@ -42,7 +42,7 @@ const siteRecordKey = 'duty-holders'
 export interface HandoversOptions extends NoticeSenderOptions {
   roster: Roster
   clock: Pick<Clock, 'now' | 'monotonic'>
-  standing: Pick<Standing, 'leads' | 'readOnly' | 'notReady'>
+  standing: Pick<Standing, 'leads' | 'isCatchingUp' | 'readOnly' | 'notReady'>
   values: Pick<NodeValues, 'read' | 'note' | 'forget'>
   presence: Pick<Presence, 'reachOf'>
 }
@@ -96,6 +96,8 @@ export class Handovers implements Part {
 
   async #check(): Promise<void> {
     const { directory, roster, clock, standing, remoteCore, values } = this.#o
+    // A past plan would later look like a change.
+    if (standing.isCatchingUp?.()) return
     if (remoteCore?.state.isLive) this.#siteActsFrom = -Infinity
     const isResponsible =
       remoteCore === null
