@@ -280,9 +280,6 @@ describe('the connection', () => {
     await using server = await TestServer.start(wellBehaved, 1)
     server.refusal = { code: 'busy', closeCode: closeCodes.tooMany }
     using client = open(server)
-    client.on('state', (change) => {
-      if (change.state === 'waiting') server.refusal = null
-    })
     await client.live()
     expect(server.connections).toBe(2)
   })

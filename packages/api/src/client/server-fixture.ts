@@ -100,7 +100,7 @@ export class TestServer implements AsyncDisposable {
   connections = 0
   /** Told to clients as the members of the cluster. */
   nodes: string[] | undefined
-  /** Answers `auth` instead of `ready` when set. */
+  /** Answers the next `auth`, instead of `ready`. */
   refusal: { code: 'session-ended' | 'busy'; closeCode: number } | null = null
   readonly #misbehaviour: Misbehaviour
   readonly #random: () => number
@@ -289,6 +289,7 @@ export class TestServer implements AsyncDisposable {
         fatal: true,
       })
       socket.close(this.refusal.closeCode)
+      this.refusal = null
       return
     }
     this.#sockets.add(socket)
