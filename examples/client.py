@@ -8,7 +8,8 @@
 
 Needs Python 3.11 and Debian's python3-websockets and python3-cryptography. What it has to remember is in the folder --home.
 With --json it prints frames, one a line; `gap` and `undone` name entries that are no more. It ends with 1 when the nodes refuse
-the person or the message.
+the person or the message. `tail` saves its position after it has printed, so a run that is killed in between loses nothing,
+and the next run prints those entries again.
 """
 import argparse, asyncio, base64, collections, contextlib, email.utils, getpass, hashlib, itertools, json, os, pathlib
 import random, re, secrets, ssl, sys, time, urllib.error, urllib.parse, urllib.request
@@ -357,7 +358,7 @@ class Tail(Client):
     async def read(self, link):
         frames = self.channels.ready(link.ready)
         while True:
-            if not link.frames:
+            if not any(frame["t"] in ("entry", "page") for frame in link.frames):
                 write(self.places, [self.channels.branch, self.channels.places])
             await link.send(frames)
             frame = await self.receive(link)

@@ -86,6 +86,11 @@ class PythonClient implements AsyncDisposable {
     return this.runs.flatMap((run) => (run.child.spawnargs.includes('tail') ? run.frames : []))
   }
 
+  /** Where the next run of `tail` continues. It is saved just after the entries are printed. */
+  savedPosition(channel: string): number {
+    return JSON.parse(readFileSync(join(this.folder, 'home/places.json'), 'utf8'))[1][channel]
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     for (const run of this.runs) await run.stop()
     rmSync(this.folder, { recursive: true })
@@ -126,7 +131,7 @@ test('it enrols its device, talks with others, and goes on after a crash of the 
   const waiting = [ada.send('ops', 'sent while the node was away'), say(262, 300)]
   await node.startAgain()
   await Promise.all(waiting)
-  await eventually('it has all after the crash of the node', async () => ada.shown.length >= 300)
+  await eventually('it has all after the crash of the node', async () => ada.savedPosition(channel) === 300)
   await tail.stop()
   await say(301, 320)
   ada.run(['tail'])
