@@ -1,12 +1,10 @@
 import type { Page } from '@playwright/test'
 import { asOwner, mutate } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
-import { addChannel, addTalker, endAlarms, message, openChannel } from './talk.ts'
+import { addChannel, addTalker, message, openChannel } from './talk.ts'
 
 const button = (page: Page, name: string) =>
   page.getByRole('dialog').getByRole('button', { name, exact: true })
-
-test.afterAll(({ node }) => endAlarms(node))
 
 test('a manager sets escalation steps and a template, and a member raises the alarm', async ({
   contexts,

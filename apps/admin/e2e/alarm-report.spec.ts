@@ -1,8 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, expectAccessible, test } from './fixtures.ts'
-import { addChannel, addTalker, endAlarms, sendAll } from './talk.ts'
-
-test.afterAll(({ node }) => endAlarms(node))
+import { addChannel, addTalker, sendAll } from './talk.ts'
 
 test('a member filters the alarm report and exports it', async ({ contexts, node }) => {
   const ana = await addTalker(contexts, node, '=Ana Keller')

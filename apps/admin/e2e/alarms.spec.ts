@@ -3,7 +3,7 @@ import type { Page } from '@playwright/test'
 import { addPerson, asOwner, mutate, signIn } from './calls.ts'
 import { expect, expectAccessible, resize, test } from './fixtures.ts'
 import { runHoldfast, startNode } from './node.ts'
-import { addChannel, addTalker, chooseAlarm, endAlarms, message, openChannel, sampleImage } from './talk.ts'
+import { addChannel, addTalker, chooseAlarm, message, openChannel, sampleImage } from './talk.ts'
 import { countTones, playedTones } from './tones.ts'
 
 const banner = (page: Page) => page.getByRole('alert').filter({ hasText: /to acknowledge/ })
@@ -18,8 +18,6 @@ async function expectAccessibleAtBothWidths(page: Page) {
     await expectAccessible(page)
   }
 }
-
-test.afterAll(({ node }) => endAlarms(node))
 
 test('an alarm for everyone rings until it is acknowledged, and its sender follows the answers', async ({
   contexts,

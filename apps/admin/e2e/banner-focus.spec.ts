@@ -1,8 +1,6 @@
 import { asOwner } from './calls.ts'
 import { expect, test } from './fixtures.ts'
-import { addChannel, addTalker, chooseAction, endAlarms, message, openChannel, write } from './talk.ts'
-
-test.afterAll(({ node }) => endAlarms(node))
+import { addChannel, addTalker, chooseAction, message, openChannel, write } from './talk.ts'
 
 test('the keyboard reaches the alarm banner from an open dialog, and returns to it', async ({
   contexts,

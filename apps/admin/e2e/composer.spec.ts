@@ -1,7 +1,5 @@
 import { expect, expectAccessible, test } from './fixtures.ts'
-import { addChannel, addTalker, chooseAction, chooseAlarm, endAlarms, message, openChannel } from './talk.ts'
-
-test.afterAll(({ node }) => endAlarms(node))
+import { addChannel, addTalker, chooseAction, chooseAlarm, message, openChannel } from './talk.ts'
 
 test('an alarm keeps its terms, and its text does not wait for its files', { tag: '@cold' }, async ({
   contexts,

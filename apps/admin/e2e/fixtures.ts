@@ -3,12 +3,12 @@
 import { test as base } from '@playwright/test'
 import { recyclePorts } from '../../node/test/free-ports.ts'
 import { forgetEnded, nodeLogs } from '../../node/test/node-logs.ts'
-import { withoutCounting } from '../../node/test/queue/counts.ts'
 import { takeSlot } from '../../node/test/queue/slot.ts'
 import { Contexts, type WarmContext } from './contexts.ts'
 import { expect } from './expect.ts'
+import { FileNode } from './file-node.ts'
 import { Guard } from './guard.ts'
-import { startNode, type TestNode } from './node.ts'
+import type { TestNode } from './node.ts'
 
 export { expectAccessible, inBothThemes } from './accessibility.ts'
 export { resize } from './contexts.ts'
@@ -23,20 +23,21 @@ interface TestFixtures {
   guard: Guard
   /** Opens the browsers of further people. `context` and `page` come from it too. */
   contexts: Contexts
+  /** Shared by the tests of a file: those that change the whole node start their own. */
+  node: TestNode
 }
 
 interface WorkerFixtures {
-  /** Shared by the specs of a worker: those that change the whole node start their own. */
-  node: TestNode
+  fileNode: FileNode
   pool: WarmContext[]
 }
 
 export const test = base.extend<TestFixtures, WorkerFixtures>({
-  node: [
+  fileNode: [
     // biome-ignore lint/correctness/noEmptyPattern: Playwright reads the names of the fixtures from the pattern
     async ({}, use) => {
-      await using node = await withoutCounting(startNode)
-      await use(node)
+      await using fileNode = new FileNode()
+      await use(fileNode)
     },
     { scope: 'worker' },
   ],
@@ -79,5 +80,6 @@ export const test = base.extend<TestFixtures, WorkerFixtures>({
     for (const page of contexts.pages())
       console.error(`${page.url()}\n${await page.ariaSnapshot({ timeout: 5000 }).catch(String)}`)
   },
+  node: async ({ fileNode }, use, info) => use(await fileNode.of(info.file)),
   context: async ({ contexts }, use) => use(await contexts.open()),
 })

@@ -2,7 +2,7 @@ import type { Page } from '@playwright/test'
 import { addPerson, asOwner, mutate, signIn } from './calls.ts'
 import { expect, expectAccessible, resize, test } from './fixtures.ts'
 import { stored } from './message-store.ts'
-import { addChannel, addTalker, chooseAction, endAlarms, message, openChannel, write } from './talk.ts'
+import { addChannel, addTalker, chooseAction, message, openChannel, write } from './talk.ts'
 import { countTones, playedTones } from './tones.ts'
 
 const text =
@@ -11,8 +11,6 @@ const ack = { withinMs: 600_000, from: 'all', rollCall: true }
 const alert = (page: Page, hasText: string) => page.getByRole('alert').filter({ hasText })
 const banner = (page: Page) => alert(page, 'to acknowledge')
 const choose = (page: Page, name: string) => page.getByRole('alert').getByRole('button', { name }).click()
-
-test.afterAll(({ node }) => endAlarms(node))
 
 test('a roll call fills a phone, and a request for help rings its sender', async ({ contexts, node }) => {
   const sigrid = await addTalker(contexts, node, 'Sigrid Berg')

@@ -28,7 +28,6 @@ export async function addTalker(contexts: Contexts, node: TestNode, displayName:
 export const sampleImage = blankImage()
 
 let made = 0
-const addedChannels = new WeakMap<TestNode, string[]>()
 
 /** A new channel with a name that no other spec uses. */
 export async function addChannel(
@@ -40,18 +39,7 @@ export async function addChannel(
   const { id } = await asOwner(node, (call) =>
     call<{ id: string }>('channels.create', { name, kind: 'group', ...channel }),
   )
-  addedChannels.set(node, [...(addedChannels.get(node) ?? []), id])
   return { id, name }
-}
-
-/** Archiving a channel cancels its alarms. An open one would cover the owner's screen in later tests on the shared node. */
-export async function endAlarms(node: TestNode): Promise<void> {
-  await asOwner(node, async (call) => {
-    for (const id of addedChannels.get(node)?.splice(0) ?? [])
-      await call('channels.archive', { id }).catch((error: Error) => {
-        if (!error.message.includes('already archived')) throw error
-      })
-  })
 }
 
 /** Opens a channel and waits until it can be written in. */

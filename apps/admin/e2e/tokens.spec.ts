@@ -1,8 +1,6 @@
 import { addPerson, asOwner, mutate, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
-import { addChannel, endAlarms } from './talk.ts'
-
-test.afterAll(({ node }) => endAlarms(node))
+import { addChannel } from './talk.ts'
 
 test('an owner adds a program, which posts with its token, gets another one, and is revoked', async ({
   page,
@@ -132,11 +130,11 @@ test('an owner connects a webhook, and teaches it a rule from one of its inputs'
   await expect(preview).toContainText('3 outcomes change.')
   await press('Remove')
   await expect(page.getByText('This source has no rules of its own.')).toBeVisible()
-  await endAlarms(node)
+  // Its open alarms would cover the owner's screen in the later tests.
+  await asOwner(node, (call) => call('channels.archive', { id: channel.id }))
 })
 
 test('a security officer exports a channel as a table', async ({ page, context, node }) => {
-  // The shared owner has other tests' urgent messages, whose banners would move the rows below the pointer.
   await signIn(context, node, await addPerson(node, { role: 'security' }))
   const channel = { name: 'to-export', kind: 'group' }
   const { id } = await mutate<{ id: string }>(context.request, node, 'channels.create', channel)

@@ -1,0 +1,24 @@
+/**
+ * The node that the tests of one spec file share. The next file gets a new one: which files meet in a worker differs from run to
+ * run, so anything that they left to each other, such as a ringing alarm, would fail a test only sometimes.
+ */
+import { startNode, type TestNode } from './node.ts'
+
+export class FileNode implements AsyncDisposable {
+  #current: { file: string; node: TestNode } | undefined
+
+  async of(file: string): Promise<TestNode> {
+    if (this.#current?.file !== file) {
+      // Ending it first frees its port, under which the warm contexts have cached the UI.
+      await this[Symbol.asyncDispose]()
+      this.#current = { file, node: await startNode() }
+    }
+    return this.#current.node
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const ending = this.#current?.node
+    this.#current = undefined
+    await ending?.[Symbol.asyncDispose]()
+  }
+}
