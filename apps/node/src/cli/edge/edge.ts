@@ -208,7 +208,8 @@ const costText = ({ firstBytes, dayBytes }: EdgeCost): string =>
 const stateOf = ({ state, since, expiresAt }: EdgeView): string => {
   if (state === 'invited')
     return expiresAt > Date.now() ? `invited until ${dateTime(expiresAt)}` : 'never joined'
-  return since === null ? 'has not connected yet' : `${state} for ${age(since)}`
+  if (since === null) return 'has not connected yet'
+  return `${state === 'cut' ? 'disconnected' : state} for ${age(since)}`
 }
 
 async function status(reference: string, flags: RemoteFlags): Promise<void> {
