@@ -14,6 +14,8 @@ import type { OpenSocket, SocketLike } from './socket.ts'
 /** Largest answer that is read; the audit's export, 5000 lines, is the largest there is. */
 const maxAnswerBytes = 64 * 1024 * 1024
 const requestTimeoutMs = 30_000
+/** A node closes an idle connection after 30 s, and a request that is sent at that moment fails. */
+const idleMs = 15_000
 /** TLS set up with a node that may be busy; as long as a node waits for it by default. */
 const connectTimeoutMs = 10_000
 /** The same while another address waits for its turn: a partitioned node says nothing. */
@@ -79,6 +81,7 @@ export function nodeSocket(trust: NodeTrust): OpenSocket {
 export function createNodeFetch(trust: NodeTrust): Fetch & Disposable {
   const agent = new Agent({
     keepAlive: true,
+    timeout: idleMs,
     minVersion: 'TLSv1.3',
     ...(trust.ca === undefined ? {} : { ca: trust.ca }),
     ...(trust.ca !== undefined && trust.checkNode ? { checkServerIdentity: trust.checkNode } : {}),

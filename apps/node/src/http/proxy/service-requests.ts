@@ -13,6 +13,7 @@ import type { Service } from '../../config/config.ts'
 import type { Processes } from '../../services/cluster/processes/processes.ts'
 import { apiPrefix } from '../api/api.ts'
 import { trpcPrefix } from '../api/trpc-http.ts'
+import { httpBounds } from '../limits/bounds.ts'
 import { countElsewhere } from '../limits/open-connections.ts'
 import { decodePath, onwardHeaders } from '../request.ts'
 import { answerRaw, whenOver } from '../server/answers.ts'
@@ -30,7 +31,8 @@ export interface ServiceRequestsOptions {
 /** In the process that clients come to. */
 export class ServiceRequests implements WorkerProxy {
   readonly #o: ServiceRequestsOptions
-  readonly #agent = new Agent({ keepAlive: true })
+  /** Closes idle connections before the worker does: a request that is sent at that moment would fail. */
+  readonly #agent = new Agent({ keepAlive: true, timeout: httpBounds.keepAliveMs / 2 })
 
   constructor(options: ServiceRequestsOptions) {
     this.#o = options
