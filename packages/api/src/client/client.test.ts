@@ -278,7 +278,7 @@ describe('the connection', () => {
 
   test('a refusal that passes is tried again', async () => {
     await using server = await TestServer.start(wellBehaved, 1)
-    server.refusal = { code: 'busy', closeCode: closeCodes.tooMany }
+    server.refusal = { code: 'busy', closeCode: closeCodes.tooMany, isOnce: true }
     using client = open(server)
     await client.live()
     expect(server.connections).toBe(2)

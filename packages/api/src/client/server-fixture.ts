@@ -100,8 +100,8 @@ export class TestServer implements AsyncDisposable {
   connections = 0
   /** Told to clients as the members of the cluster. */
   nodes: string[] | undefined
-  /** Answers the next `auth`, instead of `ready`. */
-  refusal: { code: 'session-ended' | 'busy'; closeCode: number } | null = null
+  /** Answers `auth` instead of `ready` when set. */
+  refusal: { code: 'session-ended' | 'busy'; closeCode: number; isOnce?: true } | null = null
   readonly #misbehaviour: Misbehaviour
   readonly #random: () => number
   readonly #server: Server
@@ -289,7 +289,7 @@ export class TestServer implements AsyncDisposable {
         fatal: true,
       })
       socket.close(this.refusal.closeCode)
-      this.refusal = null
+      if (this.refusal.isOnce) this.refusal = null
       return
     }
     this.#sockets.add(socket)
