@@ -3,7 +3,10 @@ import { bodyFields, joinTexts, personValue } from '@holdfast/api/contract/node-
 import type { OperationFrame } from '@holdfast/api/contract/operations'
 import { expect, test } from 'vitest'
 import type { LeftMessage } from '../../../../state/apply/undelivered.ts'
+import { directChannelId } from '../../../../state/direct-pairs.ts'
+import { maxChannelNo } from '../../../../state/keys.ts'
 import { idOf, TestMachine } from '../../../../state/machine-fixture.ts'
+import { deviceSession } from '../../../../state/newest-token.ts'
 import { operationOf, operationText } from '../../../../state/operations/codec.ts'
 import type { SessionGuard } from '../../../identity/auth/session-guard.ts'
 import type { Conversations, Settled } from '../../../messaging/messages/conversations.ts'
@@ -213,4 +216,31 @@ test("an edge node posts as the alerts' program only in its own channels that ha
   expect(await forward(2, post)).toBe('forbidden')
   expect(await forward(3, post)).toBe('not-member')
   expect(await forward(1, { t: 'delete', seq: 1 })).toBe('unauthenticated')
+})
+
+test("regression: a site's first duty notice to someone is stored although a setting changes while its conversation is created", async () => {
+  using machine = new TestMachine().setUp().populate()
+  const { directory } = machine.machine
+  const [program, peer] = [anna, idOf('p', 1)]
+  const channel = directChannelId(program, peer)
+  const forwardedWrites = new ForwardedWrites({
+    ...{ edge: 1, remote: '', directory, log: { admit: () => {} }, clock: { now: () => 1 } },
+    ...{ has: () => false, wasThere: () => false, wasUndelivered: () => false },
+    sessions: { admitsAlarms: () => true },
+    conversations: { perform: (_by, _frame, settled) => settled(null, { seq: 1 }, 0) },
+    openDirect: async () => {
+      machine.control('channel.direct', { id: channel, people: [program, peer], retentionDays: null })
+      forwardedWrites.revalidate()
+    },
+  })
+  const id = `handover-${idOf('dr', 1)}-1-0000001-on`
+  const answer = Promise.withResolvers()
+  await forwardedWrites.say([0, maxChannelNo + 1, 2, id, 'You are on duty.', 0, null], {
+    writtenAt: 1,
+    proof: null,
+    writer: { person: program, changedAt: 0, channel, peer, session: deviceSession },
+    settled: (error) => answer.resolve(error?.code ?? 'stored'),
+    isOpen: () => true,
+  })
+  expect(await answer.promise).toBe('stored')
 })

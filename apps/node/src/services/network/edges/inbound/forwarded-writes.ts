@@ -229,7 +229,9 @@ export class ForwardedWrites {
       try {
         const isOffline = await this.#demandWriter(operation, waited)
         if (waited.writer?.refusal) throw new HoldfastError('forbidden', waited.writer.refusal)
-        await this.#createChannel(operation, waited.writer)
+        const pair = this.#missingPair(operation, waited.writer)
+        // Any commit during the creation can make `revalidate` forget the writer, who is therefore checked again.
+        if (pair) await this.#o.openDirect(...pair).then(() => this.#demandWriter(operation, waited))
         const decided = Promise.withResolvers<void>()
         this.#propose(operation, { ...waited, isOffline }, (error, stored, at) => {
           if (error === null || this.waitsFor(error)) settled(error, stored, at)
@@ -338,9 +340,9 @@ export class ForwardedWrites {
     return pair ? findDirect(directory, ...pair) : directory.channelsByNo.get(channelNo)
   }
 
-  async #createChannel({ channelNo }: Operation, writer: Writer | null): Promise<void> {
-    const pair = provisionalPair(channelNo, writer)
-    if (pair && !this.#o.isRemoved && !this.channelOf(channelNo, writer)) await this.#o.openDirect(...pair)
+  /** The author and the peer, if their direct channel must be created first. */
+  #missingPair({ channelNo }: Operation, writer: Writer | null): [string, string] | null {
+    return this.#o.isRemoved || this.channelOf(channelNo, writer) ? null : provisionalPair(channelNo, writer)
   }
 
   async #isOpen(sessionId: string): Promise<boolean> {
