@@ -22,6 +22,25 @@ const cachedBuilds = (page: Page) =>
     return builds
   })
 
+/**
+ * Waits until the worker of `build` has cached it and taken over. Chromium can lose a request that reaches the previous worker at the
+ * moment of the takeover, and can postpone that moment by minutes, so this repeats the worker's request to take over.
+ */
+async function takenOver(page: Page, build: string): Promise<void> {
+  await expect.poll(() => cachedBuilds(page), precache).toEqual([build])
+  const devTools = await page.context().newCDPSession(page)
+  await devTools.send('ServiceWorker.enable')
+  const state = async () => {
+    await devTools.send('ServiceWorker.skipWaiting', { scopeURL: new URL('/', page.url()).href })
+    return page.evaluate(async () => {
+      const { installing, waiting, active } = await navigator.serviceWorker.ready
+      return (installing ?? waiting ?? active)?.state
+    })
+  }
+  await expect.poll(state, precache).toBe('activated')
+  await devTools.detach()
+}
+
 const buildOf = (page: Page) => page.locator('meta[name="holdfast-build"]').getAttribute('content')
 const box = (page: Page, { name }: { name: string }) => page.getByRole('textbox', { name: `Message ${name}` })
 
@@ -116,7 +135,7 @@ test('the chat opens offline, sends its outbox once and in order, and follows th
       await expect(tab.locator('article')).toHaveText([/Pump 3/, /First/, /Second/, /Third/])
     await second.close()
     await expect(page.getByText('Holdfast was updated')).toBeVisible(precache)
-    await expect.poll(() => cachedBuilds(page)).toEqual(['another-build'])
+    await takenOver(page, 'another-build')
   })
 
   await test.step('a rollback replaces the cached UI too', async () => {
@@ -128,7 +147,7 @@ test('the chat opens offline, sends its outbox once and in order, and follows th
     await node.start()
     await page.goto(`${node.url}/messages?id=${pumps.id}`, { waitUntil: 'commit' })
     await expect(page.locator('meta[name="holdfast-build"]')).toHaveAttribute('content', build)
-    await expect.poll(() => cachedBuilds(page), precache).toEqual([build])
+    await takenOver(page, build)
   })
 
   await test.step('a sign-out without a connection deletes the messages and ends the session later', async () => {
