@@ -18,7 +18,7 @@ export function standingOf(cluster: ClusterNode): Standing {
   return {
     mode: 'cluster',
     isGateway: false,
-    // Raft can elect a node whose state is far behind its log. Its jobs would act on that past state.
+    // Raft can elect a node whose state is far behind its log. Its jobs would then act on outdated data.
     leads: () => cluster.log.leads && !cluster.log.isCatchingUp,
     isCatchingUp: () => cluster.log.isCatchingUp,
     readOnly: () => (cluster.log.writable ? null : (cluster.log.reason ?? msg`The cluster is read-only.`)),

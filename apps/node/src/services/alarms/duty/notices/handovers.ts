@@ -96,7 +96,7 @@ export class Handovers implements Part {
 
   async #check(): Promise<void> {
     const { directory, roster, clock, standing, remoteCore, values } = this.#o
-    // A past plan would later look like a change.
+    // Remembering an outdated plan would make the next check report shift changes that are not new.
     if (standing.isCatchingUp?.()) return
     if (remoteCore?.state.isLive) this.#siteActsFrom = -Infinity
     const isResponsible =
