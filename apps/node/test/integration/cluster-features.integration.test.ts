@@ -1,7 +1,9 @@
 /** Features on one shared cluster of 3, whose start takes longer than these tests. */
+import { spawn } from 'node:child_process'
 import { mkdtempDisposableSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { createInterface } from 'node:readline'
 import { createApi } from '@holdfast/api/client/api'
 import { createNodeFetch } from '@holdfast/api/client/node'
 import { uploadExport } from '@holdfast/api/client/upload-export'
@@ -229,8 +231,8 @@ const pagerStream: Scenario = async ({ cluster, leader, second, third }) => {
   }
 }
 
-test('alert mails and pagers continue when the leader stops', () =>
-  failOver('SIGTERM', [pagerStream, alertMails]))
+test('alert mails, pagers and a Python sender continue when the leader stops', () =>
+  failOver('SIGTERM', [pythonSender, pagerStream, alertMails]))
 
 /** Only the leader forwards audit events, and its successor continues at the position. */
 const auditForwarding: Scenario = async ({ cluster, leader, second }) => {
@@ -276,6 +278,37 @@ const conversations: Scenario = async ({ cluster, leader, second, third }) => {
     await eventually('the search index', async () =>
       (await boElsewhere('search', 'swap from:anna')).includes('Shift swap?'),
     )
+  }
+}
+
+const pythonSource = `
+import sys, holdfast
+client = holdfast.Client(sys.argv[1], token=sys.argv[2])
+client.tls.load_verify_locations(cadata=sys.argv[4])
+for text in sys.stdin:
+    print(client.send(sys.argv[3], text.strip(), timeout=60)["seq"], flush=True)
+`
+
+/** A Python program that was given one node, and never reads, continues at another. */
+const pythonSender: Scenario = async ({ cluster, leader }) => {
+  const channel = await cluster.first.newChannel([])
+  const { token } = await cluster
+    .api(leader)
+    .tokens.create.mutate({ name: 'plc', channels: [channel], can: ['post'] })
+  await cluster.settled()
+  const python = spawn('/usr/bin/python3', ['-Bc', pythonSource, leader.url, token, channel, leader.ca], {
+    cwd: join(import.meta.dirname, '../../../../packages/api/src/sdk'),
+    stdio: ['pipe', 'pipe', 'inherit'],
+  })
+  onTestFinished(() => void python.kill())
+  const printed = createInterface(python.stdout)[Symbol.asyncIterator]()
+  const send = async (text: string) => {
+    python.stdin.write(`${text}\n`)
+    return Number((await printed.next()).value)
+  }
+  const seq = await send('Pump 3 is hot')
+  return async () => {
+    expect(await send('Pump 4 is hot')).toBe(seq + 1)
   }
 }
 

@@ -22,6 +22,7 @@ ANSWER_SECONDS = 20  # for a call
 PART_BYTES = 4 * 1024 * 1024  # of a file in one request
 SMALLEST_PART_BYTES = 32 * 1024  # after a proxy has rejected larger ones
 SILENCE_SECONDS = 5  # until a node is asked whether it is there
+MEMBERS_SECONDS = 600  # until a call reads the cluster's members again
 UNIT_MS = {"ns": 1e-6, "us": 1e-3, "ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000, "w": 604_800_000, "y": 31_536_000_000}
 DEADLINE_DAYS, SILENCE_DAYS, TAKE_DAYS = 7, 7, 366  # the longest deadline, maintenance silence and take of a duty role
 SHELVE_HOURS = 12
@@ -79,7 +80,8 @@ class Message:
 class Client:
     """A program of the facility. It outlives the loss of a node, and of the network.
 
-    url: address of a node, or a list of them    ca: file with the facility's certificate
+    url: address of a node, or a list of them; the first node that answers tells the other cluster members
+    ca: file with the facility's certificate
     state: file in which it remembers how far it is, so that a restart neither loses nor repeats a message
     begin: where to begin in a channel the first time: "now", or at the "oldest" message
     """
@@ -91,6 +93,7 @@ class Client:
         kept = json.loads(self._state.read_text()) if self._state and self._state.exists() else {}
         self._branch, self._places = kept.get("branch"), kept.get("places", {})
         self._begins_now, self._names, self._told = begin == "now", {}, None
+        self._members_due = time.monotonic()
 
     def send(self, channel, text, priority=None, reply=None, id=None, files=(), timeout=None, format=None,
              ack=None, ack_from="all", alarm_key=None, all_clear=False, roll_call=False, thread_only=False):
@@ -333,9 +336,7 @@ class Client:
     def _perform(self, node, channel, frame):
         """Sends the frame, if there is one. Returns the channel as it was before."""
         with _Socket(node, self.tls) as link:
-            link.receive("hello")
-            link.send({"t": "auth", "token": self.token, "client": "holdfast.py"})
-            found = [each for each in link.receive("ready")["channels"] if channel in (each["id"], _name(each))]
+            found = [each for each in self._sign_in(link)["channels"] if channel in (each["id"], _name(each))]
             if not found:
                 raise Refused(f'This program is not in channel "{channel}".', "not-found")
             if not frame:
@@ -359,21 +360,46 @@ class Client:
             return self._insist(lambda node: self._upload(node, file, size, places), timeout)
 
     def _insist(self, work, timeout):
-        """Does it at whichever node can."""
+        """Does it at whichever node can. That node is asked first from then on, so that a dead one delays only one call."""
         started, rounds = time.monotonic(), 0
         while True:
             for node in list(self.nodes):
                 try:
-                    return work(node)
+                    result = work(node)
                 except Refused as refusal:
                     if refusal.code not in PASSING:
                         raise
                     error = refusal
+                    self._learn_members(node)
                 except OSError as lost:
                     error = lost
+                else:
+                    self.nodes = [node] + [url for url in self.nodes if url != node]
+                    self._learn_members(node)
+                    return result
             if timeout is not None and time.monotonic() - started > timeout:
                 raise error
             rounds = self._pause(rounds, error)
+
+    def _learn_members(self, node):
+        """It follows a call, so that it delays no alarm. The constructor cannot do it, because any use of the token is a heartbeat."""
+        if time.monotonic() < self._members_due:
+            return
+        try:
+            with _Socket(node, self.tls) as link:
+                self._sign_in(link)
+        except (OSError, Refused) as error:
+            self._members_due = time.monotonic() + ANSWER_SECONDS
+            log.debug("%s did not list the cluster's members: %s", node, error)
+
+    def _sign_in(self, link, branch=None):
+        """Returns the frame `ready`, and remembers the cluster members that it lists."""
+        link.receive("hello")
+        link.send(_given(t="auth", token=self.token, client="holdfast.py", branch=branch))
+        ready = link.receive("ready")
+        self.nodes = self.nodes + [url for url in ready.get("nodes", []) if url not in self.nodes]
+        self._members_due = time.monotonic() + MEMBERS_SECONDS
+        return ready
 
     def messages(self, all=False):
         """The new messages of others, for ever, one at a time; with `all` also edits, deletions, imported messages and what this program wrote.
@@ -464,11 +490,7 @@ class Client:
     def _follow(self, node, all):
         """Messages of one connection. Entries of a channel are 1, 2, 3, …; what is missing is asked for."""
         with _Socket(node, self.tls) as link:
-            link.receive("hello")
-            branch = {"branch": self._branch} if self._branch else {}
-            link.send({"t": "auth", "token": self.token, "client": "holdfast.py", **branch})
-            ready = link.receive("ready")
-            self.nodes += [url for url in ready.get("nodes", []) if url not in self.nodes]
+            ready = self._sign_in(link, self._branch)
             me, channels = ready["person"]["id"], {channel["id"]: channel for channel in ready["channels"]}
             groups = ready["person"].get("groups", [])
             self._begin(ready, channels)
