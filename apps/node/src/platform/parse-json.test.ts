@@ -11,14 +11,15 @@ test('JSON is parsed up to the nesting limit', () => {
   expect(parseJson(nested(500_000))).toBeUndefined()
 })
 
-test('flattening keeps what is too deep as its source text, and changes nothing else', () => {
+test('flattening keeps what is too deep as its shortened source text, and changes nothing else', () => {
   const values = fc.array(fc.oneof(fc.jsonValue({ maxDepth: 4 }), fc.constantFrom('[{', '\\', '"]')))
   fc.assert(
     fc.property(values, (value) => {
       const text = JSON.stringify(value)
+      const kept = JSON.stringify(text.length > 1000 ? `${text.slice(0, 1000)}…` : text)
       expect(flattenDeepJson(text)).toBe(text)
       expect(flattenDeepJson(nested(limits.jsonDepth, `${text},${text}`))).toBe(
-        nested(limits.jsonDepth, `${JSON.stringify(text)},${JSON.stringify(text)}`),
+        nested(limits.jsonDepth, `${kept},${kept}`),
       )
     }),
   )

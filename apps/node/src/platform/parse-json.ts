@@ -11,8 +11,14 @@ export function parseJson(text: string): unknown {
   }
 }
 
+/** Enough to recognize a deep value, and too little to push the other fields out of a message. */
+const deepCharacters = 1000
+
+const shortened = (text: string): string =>
+  text.length > deepCharacters ? `${text.slice(0, deepCharacters)}…` : text
+
 /**
- * Turns each object or array that is nested deeper than `limits.jsonDepth` into a string of its source text. It is for JSON from
+ * Turns each object or array that is nested deeper than `limits.jsonDepth` into a string of its shortened source text. It is for JSON from
  * equipment, whose alarm must keep its text, priority and key whatever else it carries. Invalid JSON stays invalid, except inside such a string.
  */
 export function flattenDeepJson(text: string): string {
@@ -28,7 +34,7 @@ export function flattenDeepJson(text: string): string {
     else if (character === '{' || character === '[') {
       if (depth++ === limits.jsonDepth) deepFrom = at
     } else if ((character === '}' || character === ']') && --depth === limits.jsonDepth) {
-      flat += text.slice(copiedTo, deepFrom) + JSON.stringify(text.slice(deepFrom, at + 1))
+      flat += text.slice(copiedTo, deepFrom) + JSON.stringify(shortened(text.slice(deepFrom, at + 1)))
       copiedTo = at + 1
     }
   }

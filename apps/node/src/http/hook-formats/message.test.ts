@@ -381,6 +381,18 @@ test.each(['application/json', 'text/json'])(
   },
 )
 
+test.each([20, 70])('regression: a text that is nested %i levels deep is shown', async (levels) => {
+  const body = `${'{"a":'.repeat(levels)}{"state":"W7 hot","password":"hunter2"}${'}'.repeat(levels)}`
+  const { text } = await raw(body, 'application/json')
+  expect(text).toContain('W7 hot')
+  expect(text).not.toContain('hunter2')
+})
+
+test('a deeply nested field leaves room for the next one', async () => {
+  const body = `{"x":${'['.repeat(50_000)}${']'.repeat(50_000)},"pump":"W4 hot"}`
+  expect((await raw(body, 'application/json')).text).toMatch(/^x(\[0\])+: \[{1000}…\npump: W4 hot$/)
+})
+
 test('the text and the options count after any number of other fields', async () => {
   const names = Array.from({ length: 20_000 }, (_, index) => `k${index}`)
   const bodies = [

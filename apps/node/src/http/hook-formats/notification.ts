@@ -19,9 +19,6 @@ export interface Notification extends Pick<Report, 'fields' | 'members' | 'resol
 export const formatOf = ({ format }: Pick<Notification, 'format'>): Pick<Notification, 'format'> =>
   format ? { format } : {}
 
-/** Nested values below this depth are not rendered. */
-export const maxDepth = 16
-
 export const isFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 

@@ -9,7 +9,6 @@ import {
   labelled,
   labelPriority,
   listIn,
-  maxDepth,
   type Notification,
   priorityOf,
   textIn,
@@ -77,14 +76,12 @@ function attachmentText(attachment: Fields): string {
 }
 
 const blocksText = (blocks: unknown): string =>
-  joined(listIn(blocks).map((block) => elementText(block, 0).trim()))
+  joined(listIn(blocks).map((block) => elementText(block).trim()))
 
 /** A Block Kit block, element or text object. An unknown type shows its `text` and its children. */
-function elementText(element: unknown, depth: number): string {
+function elementText(element: unknown): string {
   if (!isFields(element)) return markup(element)
-  if (depth > maxDepth) return '…'
-  const child = (each: unknown) => elementText(each, depth + 1)
-  const children = (list: unknown) => listIn(list).map(child)
+  const children = (list: unknown) => listIn(list).map(elementText)
   switch (element.type) {
     case 'text':
     case 'raw_text':
@@ -93,9 +90,9 @@ function elementText(element: unknown, depth: number): string {
       return unescaped(textIn(element.text))
     case 'link':
     case 'button':
-      return linkText(child(element.text), textIn(element.url))
+      return linkText(elementText(element.text), textIn(element.url))
     case 'image':
-      return linkText(child(element.title) || textIn(element.alt_text), textIn(element.image_url))
+      return linkText(elementText(element.title) || textIn(element.alt_text), textIn(element.image_url))
     case 'emoji':
       return `:${textIn(element.name)}:`
     case 'user':
@@ -118,10 +115,10 @@ function elementText(element: unknown, depth: number): string {
       return joined(listIn(element.rows).map((row) => children(row).join(' | ')))
     default:
       return joined([
-        child(element.text),
+        elementText(element.text),
         ...children(element.fields),
         ...children(element.elements),
-        child(element.accessory),
+        elementText(element.accessory),
       ])
   }
 }

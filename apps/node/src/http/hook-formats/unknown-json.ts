@@ -13,7 +13,6 @@ import {
   isFields,
   labelled,
   labelPriority,
-  maxDepth,
   type Notification,
   textIn,
 } from './notification.ts'
@@ -36,7 +35,7 @@ export function unknownJson(value: unknown): Notification {
 /** One `name: value` line per value. Names may repeat. */
 export function fieldsText(fields: readonly (readonly [string, unknown])[]): string {
   function* all(): Generator<string> {
-    for (const [name, value] of fields) yield* lines('', { [name]: value }, 0)
+    for (const [name, value] of fields) yield* lines('', { [name]: value })
   }
   return limitedText(all())
 }
@@ -54,34 +53,28 @@ function limitedText(all: Iterable<string>): string {
 function* itemLines(items: readonly unknown[]): Generator<string> {
   for (const item of items) {
     if (!isFields(item)) {
-      yield* lines('', item, 0)
+      yield* lines('', item)
       continue
     }
     const leading = headlines.filter((name) => typeof item[name] === 'string')
     yield* leading.map((name) => textIn(item[name])).filter(Boolean)
-    yield* lines('', Object.fromEntries(Object.entries(item).filter(([key]) => !leading.includes(key))), 0)
+    yield* lines('', Object.fromEntries(Object.entries(item).filter(([key]) => !leading.includes(key))))
     if (Object.keys(item).length > 0) yield ''
   }
 }
 
-function* lines(path: string, value: unknown, depth: number, secrecy: Secrecy = 'none'): Generator<string> {
+/** `flattenDeepJson` has limited the depth. */
+function* lines(path: string, value: unknown, secrecy: Secrecy = 'none'): Generator<string> {
   const shown = (each: unknown) => redactValue(secrecy, String(each ?? ''))
   if (typeof value !== 'object' || value === null) {
     if (textIn(value) !== '') yield labelled(path, shown(textIn(value)))
-  } else if (depth > maxDepth) yield labelled(path, '…')
-  else if (!Array.isArray(value))
+  } else if (!Array.isArray(value))
     for (const key of Object.keys(value))
-      yield* lines(
-        path === '' ? key : `${path}.${key}`,
-        fieldsIn(value)[key],
-        depth + 1,
-        secrecyIn(value, key, secrecy),
-      )
+      yield* lines(path === '' ? key : `${path}.${key}`, fieldsIn(value)[key], secrecyIn(value, key, secrecy))
   else if (value.every((each) => typeof each !== 'object')) {
     const list = value.map(shown).join(', ').trim()
     if (list !== '') yield labelled(path, list)
-  } else
-    for (const [index, child] of value.entries()) yield* lines(`${path}[${index}]`, child, depth + 1, secrecy)
+  } else for (const [index, child] of value.entries()) yield* lines(`${path}[${index}]`, child, secrecy)
 }
 
 function secrecyIn(object: object, key: string, parent: Secrecy): Secrecy {

@@ -45,3 +45,10 @@ test('an alarm keeps its priority and key beside a deeply nested field', () => {
     key: 'p3',
   })
 })
+
+test('regression: a deeply nested field leaves room for the next one', () => {
+  const payload = `{"x":${'['.repeat(50_000)}${']'.repeat(50_000)},"pump":"M3 hot"}`
+  expect(alarmOfMessage('pumps', Buffer.from(payload)).text).toBe(
+    `pumps: {"x":${'['.repeat(63)}"${'['.repeat(1000)}…"${']'.repeat(63)},"pump":"M3 hot"}`,
+  )
+})

@@ -40,11 +40,12 @@ function encodingOf(payload: Buffer): string {
 
 /** An object's `text`, `priority`, `id`, `key` and `clear` have the names of a webhook's fields. Fields other than the first 3 follow the text. */
 function fromJson(
-  json: string,
+  source: string,
 ): Pick<Alarm, 'text' | 'priority' | 'id' | 'fields' | 'key' | 'isClear'> | null {
-  if (!json.trimStart().startsWith('{')) return null
+  if (!source.trimStart().startsWith('{')) return null
+  const json = flattenDeepJson(source)
   try {
-    const { text, id, ...fields } = JSON.parse(flattenDeepJson(json), keepDigits) as Record<string, unknown>
+    const { text, id, ...fields } = JSON.parse(json, keepDigits) as Record<string, unknown>
     const priority = priorities.find((each) => each === show(fields.priority ?? '').toLowerCase())
     const common = {
       priority: priority ?? 'normal',

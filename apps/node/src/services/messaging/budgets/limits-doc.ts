@@ -46,7 +46,7 @@ const rows: Row[] = [
   [
     'Nesting levels of JSON',
     limits.jsonDepth,
-    'A deeper frame or API call gets `bad-request`. Webhooks, ntfy and MQTT accept deeper JSON, and may shorten its deep fields.',
+    'A deeper frame or API call gets `bad-request`. Webhooks, ntfy and MQTT accept deeper JSON, and shorten each deeper part to 1,000 characters.',
   ],
   ['Duty roles per facility', dutyLimits.roles],
   ['Duty roles that a channel rings first', dutyLimits.ringFirst],
