@@ -21,10 +21,6 @@ export const breaks: readonly Break[] = [
     changelog: '`last` no longer has the optional field `source`',
   },
   {
-    pattern: /^sdk client\/node-key-file writePrivateFile was removed/,
-    changelog: 'Import `writePrivateFile` from `@holdfast/api/client/private-file`',
-  },
-  {
     pattern: /^(commands acks --json|procedures alarms\.recipients) output .* \.silenced was removed/,
     changelog: 'no longer have the optional field `silenced`',
   },

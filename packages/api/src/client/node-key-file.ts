@@ -39,3 +39,5 @@ export async function createKeyFile(path: string): Promise<DeviceKey> {
   await writePrivateFile(path, `${JSON.stringify(await exportPrivateJwk(pair))}\n`)
   return deviceKeyOf(pair)
 }
+
+export { writePrivateFile }
