@@ -15,6 +15,7 @@ import {
 import { dirname, join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { gzipSync } from 'node:zlib'
+import { installPrograms } from '../../scripts/lib/debian.mjs'
 import { prepare, root } from '../../scripts/lib/prepare.mjs'
 import { seconds, step } from '../../scripts/lib/run.mjs'
 import { releaseKeys } from '../image/keys.mjs'
@@ -22,6 +23,7 @@ import { productVersion, sha256, sourceDate, tool } from '../image/lib.mjs'
 import { etcdProgram } from '../lib/etcd.mjs'
 import { debianVersion, markRelease } from '../lib/release.mjs'
 import { exportThirdParty, settle, stage, stageThirdParty } from '../lib/stage.mjs'
+import { stageLibatomic } from './libatomic.ts'
 
 const here = join(root, 'appliance/deb')
 const architecture = { x64: 'amd64', arm64: 'arm64' }[process.arch]
@@ -45,7 +47,8 @@ async function buildDeb({ out, work, version = productVersion() }) {
   const tree = join(work, 'deb')
   const etcd = await etcdProgram()
   await stage({ to: tree, epochSeconds, etcd })
-  await stageThirdParty({ tree, name: 'Holdfast', version, epochSeconds, etcd })
+  const system = await stageLibatomic(tree)
+  await stageThirdParty({ tree, system, name: 'Holdfast', version, epochSeconds, etcd })
   cpSync(join(here, 'files'), tree, { recursive: true })
   manuals(tree, epochSeconds)
   documents(tree, version, epochSeconds)
@@ -195,6 +198,7 @@ export async function main(args) {
       version: { type: 'string', default: productVersion() },
     },
   })
+  await installPrograms(['deb'])
   await prepare({ etcd: true })
   const startedAt = performance.now()
   const file = await step('Building the Debian package', () => buildDeb(values))

@@ -1,6 +1,6 @@
 /** Inspects 1 build of the Debian package without installing it. */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, normalize } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { buildPackage, buildTimeoutMs } from '../test/package-builds.ts'
 import { cacheFolder, must, needs } from '../test/programs.ts'
@@ -45,7 +45,17 @@ describe('the Debian package', () => {
   })
 
   it('has licence notices and an SBOM', () => {
-    expectThirdParty(tree, file)
+    expect(expectThirdParty(tree, file).names).toContain('libatomic1')
+  })
+
+  it("contains each library of Node.js that Debian's essential packages lack", async () => {
+    const node = join(tree, 'usr/lib/holdfast/node/bin/node')
+    const linked = [...(await must(['ldd', node])).matchAll(/(lib[\w+]+)\.so\S* => (\S+)/g)]
+    const essential = /^lib(c|dl|m|pthread|gcc_s|stdc\+\+)$/
+    expect(linked.filter(([, name]) => !essential.test(name)).map(([, , path]) => normalize(path))).toEqual([
+      join(tree, 'usr/lib/holdfast/node/lib/libatomic.so.1'),
+    ])
+    expect((await must([node, '--version'])).trim()).toBe(process.version)
   })
 
   it('matches its checksums and contains no secret', async () => {

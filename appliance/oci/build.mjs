@@ -29,7 +29,7 @@ import { markRelease } from '../lib/release.mjs'
 import { exportThirdParty, settle, stage, stageThirdParty } from '../lib/stage.mjs'
 
 /** What Node is linked with; etcd needs nothing. */
-const libraries = ['libc6', 'libgcc-s1', 'libstdc++6']
+const libraries = ['libatomic1', 'libc6', 'libgcc-s1', 'libstdc++6']
 /** Programs and their packages. setpriv makes etcd end with the daemon; smbclient copies backups to SMB shares. */
 const programs = { 'usr/bin/setpriv': 'util-linux', 'usr/bin/smbclient': 'smbclient' }
 /** The folder of an extracted tree that keeps the archives of its packages. */
