@@ -1,11 +1,9 @@
-// `npm run bench -- SUITE [options]`: runs bench/SUITE.ts on the workspace's own Node.
+// `npm run bench -- SUITE [options]`: runs bench/SUITE.ts.
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { usePinnedNode } from './lib/pinned-node.mjs'
 import { root } from './lib/prepare.mjs'
 
-usePinnedNode()
 const [suite, ...options] = process.argv.slice(2)
 const suites = readdirSync(join(root, 'bench'))
   .filter((name) => name.endsWith('.ts'))

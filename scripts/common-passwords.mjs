@@ -4,11 +4,8 @@ import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { usePinnedNode } from './lib/pinned-node.mjs'
+import { commonForm, positionsOf } from '../apps/node/src/trust/common-passwords.ts'
 import { passwordListPackage as source } from './lib/pins.mjs'
-
-usePinnedNode()
-const { commonForm, positionsOf } = await import('../apps/node/src/trust/common-passwords.ts')
 
 const list = 'package/source_data/10_million_password_list_top_1M.txt'
 /** Shorter ones are refused for their length: no facility can allow them. */

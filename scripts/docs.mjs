@@ -1,10 +1,8 @@
 // `npm run docs`: writes the pages and tables of docs/reference that are made from code, and the UI's message catalogue.
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import { usePinnedNode } from './lib/pinned-node.mjs'
 import { root } from './lib/prepare.mjs'
 
-usePinnedNode()
 for (const maker of [
   'apps/node/src/cli/reference-doc.ts',
   'apps/node/src/config/settings-doc.ts',

@@ -1,5 +1,5 @@
 // The postinstall script: builds the product when npm installs Holdfast from a git URL or a tarball. It does nothing
-// in a checkout. Runs on any Node from 20 on, without packages.
+// in a checkout. It and its imports are JavaScript, because Node does not strip types below node_modules.
 //
 // The package holds sources only: ignore-scripts in .npmrc also disables prepack and prepare, so `npm pack` cannot build.
 // Three things in package.json serve this script:

@@ -5,7 +5,6 @@ import { parseArgs } from 'node:util'
 import { installCondaPrograms } from './lib/conda.mjs'
 import { installPrograms } from './lib/debian.mjs'
 import { installEtcd } from './lib/etcd.mjs'
-import { installOlderNodes } from './lib/older-nodes.mjs'
 import { pinnedNode, prepare, root } from './lib/prepare.mjs'
 import { allFinished, run, StepError } from './lib/run.mjs'
 import { ci, full, named, quick, runnerNames } from './lib/selection.mjs'
@@ -86,7 +85,6 @@ async function prepareAll() {
       // No test of the quick tier reads the manual or a Brotli copy.
       finish: tier !== 'quick',
     }),
-    selects(/sdk-package\.integration/) && installOlderNodes(root),
     (needs('drill') || selects(/(tls-clients|ntfy-\w+)\.integration/)) && installCondaPrograms(root),
   ])
   // A new machine may have learned its Debian mirror only from the installation above.

@@ -27,5 +27,5 @@ export const releases = {
 
 /** Template tag for a regular expression that matches the inserted versions literally. */
 export function pattern(source: TemplateStringsArray, ...versions: string[]): RegExp {
-  return new RegExp(String.raw(source, ...versions.map((version) => version.replaceAll(/[.+]/g, '\\$&'))))
+  return new RegExp(String.raw(source, ...versions.map(RegExp.escape)))
 }

@@ -110,8 +110,7 @@ export class Vm implements AsyncDisposable {
    * @throws with the end of the console when it does not, or when the machine is off
    */
   async says(pattern: RegExp | string, seconds: number): Promise<RegExpMatchArray> {
-    const wanted =
-      typeof pattern === 'string' ? new RegExp(pattern.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&')) : pattern
+    const wanted = typeof pattern === 'string' ? new RegExp(RegExp.escape(pattern)) : pattern
     const deadline = performance.now() + seconds * 1000
     for (;;) {
       const match = wanted.exec(this.#serial.slice(this.#read))
@@ -150,7 +149,7 @@ export class Vm implements AsyncDisposable {
     if (!child || !this.running) return
     const gone = once(child, 'exit')
     const deadline = performance.now() + seconds * 1000
-    for (let asked = false; !asked; ) {
+    for (let asked = false; !asked;) {
       this.type('2')
       asked = await this.says(/\[3\] Power off/, menuSeconds).then(
         () => true,

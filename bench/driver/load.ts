@@ -60,7 +60,7 @@ process.once('message', async (plan: LoadPlan) => {
   const fail = (reason: string) => tell({ event: 'failed', reason }, () => process.exit(1))
   try {
     tell({ event: 'result', result: await run(plan, fail) })
-    process.disconnect()
+    process.disconnect?.()
   } catch (error) {
     fail(error instanceof Error ? error.message : String(error))
   }

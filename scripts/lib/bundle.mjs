@@ -59,7 +59,7 @@ const options = {
   bundle: true,
   format: 'esm',
   platform: 'node',
-  target: 'node24',
+  target: 'node26',
   // Only the checkout's own bundle is debugged.
   sourcemap: positionals.length < 2 && 'linked',
   sourcesContent: false,

@@ -1,4 +1,4 @@
-// Produces the same node_modules as `npm ci`, without its 2 main costs. Runs on any Node from 20 on, without packages.
+// Produces the same node_modules as `npm ci`, without its 2 main costs. Runs without packages.
 // 1. The lock file names no registry, so npm would download every package's version list to find its tarball. npm therefore
 //    runs in a staging folder, on a copy of the lock file with the tarball URLs of the configured registry.
 // 2. npm extracts files slowly. The copy replaces the largest packages with a placeholder; meanwhile `npm cache add` downloads

@@ -1,2 +1,2 @@
-// The exports that TypeScript files use. conda.mjs itself must run on Node.js 20, before the packages are installed.
+// The exports that TypeScript files use.
 export function installKubernetes(root: string): Promise<void>

@@ -1,4 +1,4 @@
-// The exports that TypeScript files use. debian-apt.mjs itself must run on Node.js 20, before the packages are installed.
+// The exports that TypeScript files use.
 export const suite: string
 export function debianMirrors(): { main: string; security: string | undefined }
 export function debianSource(uri: string, release: string, component?: string): string

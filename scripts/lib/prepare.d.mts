@@ -1,4 +1,4 @@
-// The exports that TypeScript files use. prepare.mjs itself must run on Node.js 20, before the packages are installed.
+// The exports that TypeScript files use.
 interface Target {
   name: string
   sources: string[]

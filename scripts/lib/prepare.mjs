@@ -9,11 +9,16 @@ import { installEtcd } from './etcd.mjs'
 import { fingerprint, Stamp } from './fingerprint.mjs'
 import { allFinished, must, StepError, step } from './run.mjs'
 
+const requiredNode = 26
+if (Number.parseInt(process.versions.node, 10) < requiredNode) {
+  console.error(`Holdfast needs Node.js ${requiredNode} or later, but this is ${process.version}.`)
+  process.exit(1)
+}
+
 export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 const binFolder = join(root, 'node_modules/.bin')
 /**
- * The pinned Node, which a package for this kind of machine brings. Its link in .bin cannot be relied on: npm 9 removes
- * it together with the package for the other kind.
+ * The exact Node.js that ships with the product and runs its tests. A package for this kind of machine brings it.
  */
 export const pinnedNode = join(root, `node_modules/node-linux-${process.arch}/bin/node`)
 

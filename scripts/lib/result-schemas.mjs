@@ -1,6 +1,6 @@
 // What the procedures answer, as JSON Schema: read from the types by which the compiler checks the code, with their comments.
 import { join } from 'node:path'
-import { API, SymbolFlags, TypeFlags } from 'typescript/unstable/sync'
+import { API, SymbolFlags, TypeFlags } from 'typescript/sync'
 
 const { Any, BooleanLiteral, Null, NumberLike, StringLike, Undefined, Unknown, Void } = TypeFlags
 
@@ -13,7 +13,7 @@ export function resultSchemas(root, wanted) {
   const api = new API({ cwd: root })
   try {
     const config = join(root, 'scripts/lib/result-schemas.tsconfig.json')
-    const { program, checker } = api.updateSnapshot({ openProjects: [config] }).getProject(config)
+    const { program, checker } = api.createSnapshot({ openProjects: [config] }).getConfiguredProject(config)
     const module = checker.getSymbolAtLocation(
       program.getSourceFile(join(root, 'packages/api/src/router/router.ts')),
     )

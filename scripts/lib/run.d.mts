@@ -1,4 +1,4 @@
-// The exports that TypeScript files use. run.mjs itself must run on Node.js 20, before the packages are installed.
+// The exports that TypeScript files use.
 export class StepError extends Error {}
 export function step<Result>(title: string, work: () => Promise<Result>): Promise<Result>
 export function allFinished<Result>(promises: Promise<Result>[]): Promise<Result[]>

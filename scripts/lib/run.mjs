@@ -1,4 +1,4 @@
-// Child processes and progress lines of the scripts in this folder. Runs on any Node from 20 on, without packages.
+// Child processes and progress lines of the scripts in this folder. Runs without packages.
 import { spawn } from 'node:child_process'
 
 /** Characters of a failed command's output that are shown; the cause stands at its end. */

@@ -38,7 +38,7 @@ export async function buildSdk(root, dist) {
     'browser.js': browser,
     'node.js': await compile(root, 'node', {
       platform: 'node',
-      target: 'node20',
+      target: 'node26',
       external: ['bufferutil', 'utf-8-validate'],
       // ws is CommonJS and asks for a require that modules do not have.
       banner: {
@@ -130,7 +130,7 @@ const manifest = ({ version, license }) =>
       description: 'Reads and posts messages of a Holdfast facility',
       license,
       type: 'module',
-      engines: { node: '>=20' },
+      engines: { node: '>=26' },
       sideEffects: false,
       exports: {
         '.': {

@@ -29,7 +29,6 @@ test('a roll call fills a phone, and a request for help rings its sender', async
   await expect(page.getByRole('dialog')).toBeVisible()
   await mutate(sigrid.page.request, node, 'messages.post', { channel: channel.id, text, ack })
   await expect.poll(() => banner(page).boundingBox()).toEqual({ x: 0, y: 0, ...phone })
-  // biome-ignore lint/performance/useDomNodeTextContent: the rendered line break is under test
   expect(await banner(page).getByRole('paragraph').first().innerText()).toBe(text)
   await expectAccessible(page)
 

@@ -1,5 +1,5 @@
 import { durationTranslator, readDuration, unitMs } from '@holdfast/api/contract/duration'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
 
 // Test files share their modules.
@@ -20,7 +20,7 @@ test.each(['en', 'en-IN', 'de', 'de-CH', 'es', 'es-MX', 'fr', 'fr-CA', 'ar', 'ar
     const translate = durationTranslator(locale)
     const read = (text: string) => Math.round(readDuration(translate(text)))
     const { s, m, h, d } = unitMs
-    fc.assert(
+    await fc.assert(
       fc.property(count(3_000_000), fc.constantFrom(s, m, h, d), count(23), (n, unit, small) => {
         expect(read(formatExactDuration(n * unit))).toBe(n * unit)
         for (const ms of [n * d + small * h, small * h + small * m]) expect(read(formatDuration(ms))).toBe(ms)

@@ -1,14 +1,14 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { isOwnPath, paths } from './paths.ts'
 
 const origin = 'https://node.example:7443'
 
-test('a path that counts as our own never leads to another host', () => {
+test('a path that counts as our own never leads to another host', async () => {
   const tricky = fc.string({
     unit: fc.constantFrom('/', '\\', '.', ':', '@', 'a', '?', '#', '%', '\t', '\n', ' '),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(tricky, (rest) => {
       const path = `/${rest}`
       fc.pre(isOwnPath(path))

@@ -1,5 +1,5 @@
 /** Expands Lingui's macros (`t`, `plural`, `<Trans>`) for the UI build, the unit tests and the catalogue. */
-import { type PluginItem, type TransformOptions, transformSync, type types } from '@babel/core'
+import { type InputOptions, type PluginItem, transformSync, type types } from '@babel/core'
 import macroPlugin from '@lingui/babel-plugin-lingui-macro'
 import { makeConfig } from '@lingui/conf'
 import { parseSource } from './parse.ts'
@@ -23,7 +23,7 @@ function transform(
   filename: string,
   plugin: PluginItem | undefined,
   fields: keyof typeof options,
-  output: TransformOptions,
+  output: InputOptions,
 ) {
   return transformSync(source, {
     filename,

@@ -1,7 +1,7 @@
 /** Generates operations from their schemas, so that a new operation or field is tested without an edit here. */
 import { isTimeCritical } from '@holdfast/api/client/text-first'
 import { type OperationName, operationNames, ruleOf } from '@holdfast/api/contract/operations'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import * as z from 'zod'
 import { cases } from './effort.ts'
 

@@ -1,5 +1,5 @@
 /** The set-up of every test file: it gives fast-check its seed, and names a chosen seed in every failure. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach } from 'vitest'
 import { chosenSeed, seedOr } from './seed.ts'
 

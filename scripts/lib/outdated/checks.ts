@@ -5,13 +5,7 @@ import { join } from 'node:path'
 import semver from 'semver'
 import { suite } from '../debian-apt.mjs'
 import { etcdPackage, fetchedEtcd } from '../etcd.mjs'
-import {
-  condaPackages,
-  helmPackage,
-  kubernetesPackages,
-  olderNodeVersions,
-  passwordListPackage,
-} from '../pins.mjs'
+import { condaPackages, helmPackage, kubernetesPackages, passwordListPackage } from '../pins.mjs'
 import { pinnedNode, root } from '../prepare.mjs'
 import { condaVersions, debianStable, debianVersions, npmOutdated, npmVersions } from './registries.ts'
 import type { Check, Pin } from './report.ts'
@@ -108,12 +102,6 @@ export const checks: Check[] = [
     title: 'npm packages for development',
     remedy: editManifest,
     pins: async () => [...(await npmPins('devDependencies')), await withinMajor(nodeTypes)],
-  },
-  {
-    title: 'Older Node.js versions of the SDK tests',
-    remedy: editPins,
-    pins: () =>
-      Promise.all(olderNodeVersions.map((pinned) => withinMajor([`node-linux-${process.arch}`, pinned]))),
   },
   {
     title: 'Helm and the list of common passwords',

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { passwordStrength } from './password-strength.ts'
 
@@ -24,8 +24,8 @@ describe('passwordStrength', () => {
     expect(passwordStrength('1234567', rules).advice).toBe('3 more characters needed.')
   })
 
-  test('never calls a password acceptable that is shorter than the rule, whatever it is made of', () => {
-    fc.assert(
+  test('never calls a password acceptable that is shorter than the rule, whatever it is made of', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme', minLength: 1, maxLength: 9 }), (password) => {
         fc.pre([...password].length < rules.minLength)
         expect(passwordStrength(password, rules).score).toBe(1)

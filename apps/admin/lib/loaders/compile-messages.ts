@@ -2,7 +2,7 @@
  * A Turbopack loader that expands Lingui's macros and compiles the English messages, as locales/compile.ts does for the
  * translations. The browser then needs no ICU message parser.
  */
-import { type PluginObj, types } from '@babel/core'
+import { type PluginObject, types } from '@babel/core'
 import { compileMessageOrThrow } from '@lingui/message-utils/compileMessage'
 import { expandMacros } from '../../locales/macros.ts'
 
@@ -17,7 +17,10 @@ function compileDescriptor(node: types.Node): void {
   }
 }
 
-const compiler: PluginObj = { visitor: {}, post: ({ ast }) => types.traverseFast(ast, compileDescriptor) }
+const compiler = (): PluginObject => ({
+  visitor: {},
+  post: ({ ast }) => void types.traverseFast(ast, compileDescriptor),
+})
 
 export const compileMessages = (source: string, filename: string): string =>
   expandMacros(source, filename, compiler, 'message')

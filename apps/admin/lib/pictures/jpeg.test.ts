@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { withoutPlace } from './jpeg.ts'
 
@@ -72,12 +72,12 @@ test.each([
   expect(cleaned(file)).toBeNull()
 })
 
-test('whatever stands in a file, it is read or left', () => {
+test('whatever stands in a file, it is read or left', async () => {
   const part = fc.oneof(
     fc.constantFrom(jfif, scan, end, exif({ place: true, orientation: 3, isLittle: true })),
     fc.uint8Array({ maxLength: 40 }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(part), (parts) => {
       withoutPlace(join([start, ...parts]))
     }),

@@ -1,5 +1,5 @@
 import type { Entry } from '@holdfast/api/contract/frames'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import {
   type Conversation,
@@ -84,13 +84,13 @@ describe('a conversation', () => {
     expect(reachesHead(state)).toBe(true)
   })
 
-  test('stays sorted and without gap or double under any order of pages and live entries', () => {
+  test('stays sorted and without gap or double under any order of pages and live entries', async () => {
     const step = fc.oneof(
       fc.record({ kind: fc.constant('live' as const), seq: fc.integer({ min: 1, max: 60 }) }),
       fc.record({ kind: fc.constant('older' as const), size: fc.integer({ min: 1, max: 20 }) }),
       fc.record({ kind: fc.constant('newer' as const), size: fc.integer({ min: 1, max: 20 }) }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         let state = shown(20, 30)
         for (const one of steps) {

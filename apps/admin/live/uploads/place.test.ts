@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib'
 import { mayTellPlace, orientationTiff } from '@holdfast/api/client/photo-place'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { withoutPlaceInHeif } from '../../lib/pictures/heif.ts'
 import { withoutPlaceInPng } from '../../lib/pictures/png.ts'
@@ -115,14 +115,14 @@ test('a HEIC picture that tells no place stays as it is', () => {
   expect(withoutPlaceInHeif(heif(withoutAny, letters('no more')))).toBeNull()
 })
 
-test('whatever stands in a file, it is read or left', () => {
+test('whatever stands in a file, it is read or left', async () => {
   const picture = heif(withPlace, xmp)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(picture.length - 1), fc.nat(255), fc.nat(picture.length), (at, value, length) => {
       const broken = picture.slice()
       broken[at] = value
       withoutPlaceInHeif(broken.slice(0, length))
     }),
   )
-  fc.assert(fc.property(fc.uint8Array(), (rest) => void withoutPlaceInPng(join(png(), rest))))
+  await fc.assert(fc.property(fc.uint8Array(), (rest) => void withoutPlaceInPng(join(png(), rest))))
 })

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { printable } from '@holdfast/api/contract/printable'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { sequence } from './arguments.ts'
 import { colons } from './node/discover.ts'
@@ -26,8 +26,8 @@ test('columns are aligned, by what a terminal shows and not by characters', () =
   ).toEqual(['A:     1', 'Long:  -'])
 })
 
-test('what other people write cannot drive the terminal', () => {
-  fc.assert(
+test('what other people write cannot drive the terminal', async () => {
+  await fc.assert(
     fc.property(
       fc.string({
         unit: fc.oneof(

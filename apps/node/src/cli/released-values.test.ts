@@ -1,8 +1,7 @@
 /** The commands accept every text that these simple parsers accept, with the same value, because scripts rely on that. */
 import { parseDate, parseTime, startOfDate } from '@holdfast/api/contract/date-text'
 import { readCount } from '@holdfast/api/contract/duration'
-import fc from 'fast-check'
-import { Temporal } from 'temporal-polyfill'
+import * as fc from 'fast-check'
 import { afterAll, beforeEach, expect, test, vi } from 'vitest'
 import { parseSince } from '../http/ntfy/subscribe-request.ts'
 import { typedTime } from '../machine/machine-clock.ts'
@@ -118,10 +117,9 @@ test.each<[string, fc.Arbitrary<string>, (text: string) => unknown, (text: strin
     typedTime,
   ],
   ['duty overrides', times, releasedOverride, (text) => parseTime(text, 'Europe/Berlin').at],
-])('%s keep their meaning', (_, texts, released, current) => {
-  const accepted = fc
-    .sample(texts, { seed: 1, numRuns: 3000 })
-    .filter((text) => !Number.isNaN(released(text)))
+])('%s keep their meaning', async (_, texts, released, current) => {
+  const samples = await fc.sample(texts, { seed: 1, numRuns: 3000 })
+  const accepted = samples.filter((text) => !Number.isNaN(released(text)))
   expect(accepted.length).toBeGreaterThan(20)
   for (const text of new Set(accepted)) expect(current(text), text).toEqual(released(text))
 })

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { fileSteps } from '../peer/file-steps.ts'
 import { commandTypes } from '../state/commands.ts'
@@ -47,8 +47,8 @@ const ids = (machine: TestMachine) =>
       .all(),
   )
 
-test('left is each message that the old state has and the new one lacks, wherever they parted', () => {
-  fc.assert(
+test('left is each message that the old state has and the new one lacks, wherever they parted', async () => {
+  await fc.assert(
     fc.property(
       fc.array(step, { maxLength: 12 }),
       fc.array(step, { maxLength: 8 }),

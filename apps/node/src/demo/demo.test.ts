@@ -5,7 +5,7 @@ import { groupCreate } from '@holdfast/api/contract/groups'
 import { personAdd } from '@holdfast/api/contract/people'
 import { allowed, mayDecideDeviceOf } from '@holdfast/api/contract/policy'
 import { sourceRule } from '@holdfast/api/contract/source-rules'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Matcher } from '../services/alarms/rules/match.ts'
 import { checkPassword } from '../trust/password-rules.ts'
@@ -110,8 +110,8 @@ describe('the images', () => {
 })
 
 describe('what is said', () => {
-  it('can be filled in and sent, whatever chance brings', () => {
-    fc.assert(
+  it('can be filled in and sent, whatever chance brings', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...every), fc.integer(), (conversation, seed) => {
         const lines = spoken(conversation, seededRandom(seed))
         expect(lines).toHaveLength(conversation.length)
@@ -140,9 +140,9 @@ describe('what is said', () => {
     expect(() => spoken(['a {ship}'], seededRandom(1))).toThrow('{ship}')
   })
 
-  it('reports weather that changes little in half an hour', () => {
+  it('reports weather that changes little in half an hour', async () => {
     const wind = (report: string) => Number(/Wind \w+ (-?[\d.]+) m/.exec(report)?.[1])
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 4e12 }), (at) => {
         const [now, later] = [wind(weatherReport(at)), wind(weatherReport(at + 1_800_000))]
         expect(Math.abs(now - later)).toBeLessThan(1.5)

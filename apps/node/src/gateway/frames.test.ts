@@ -1,6 +1,6 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { checkFrame, frameId, parseFrames } from './frames.ts'
 
@@ -16,12 +16,12 @@ test('a message is one frame or a bounded array of them', () => {
   expect(parseFrames(Buffer.from('{"t":"ping"}'), true)).toBeInstanceOf(HoldfastError)
 })
 
-test('whatever JSON comes, the check gives a frame or says what is wrong, and never throws', () => {
+test('whatever JSON comes, the check gives a frame or says what is wrong, and never throws', async () => {
   const frame = fc.record({
     t: fc.constantFrom('send', 'sync', 'ping', 'auth', '__proto__', 'constructor'),
     id: fc.jsonValue(),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.jsonValue(), frame), (value) => {
       const checked = checkFrame(value)
       if ('t' in checked) return

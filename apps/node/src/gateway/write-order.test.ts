@@ -2,7 +2,7 @@ import { Outbox } from '@holdfast/api/client/outbox'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { WriteRouter } from '../edge/outbox/write-router.ts'
 import { systemClock } from '../platform/clock.ts'
@@ -92,9 +92,9 @@ function clientAndNode({ isGateway }: { isGateway: boolean }) {
   return { steps, wanted, stored: () => stored.filter((i) => !cancelled.has(i)) }
 }
 
-test('regression: messages are stored in the order of the calls, whichever are refused for now or cancelled', () => {
+test('regression: messages are stored in the order of the calls, whichever are refused for now or cancelled', async () => {
   const step = fc.constantFrom('add', 'urgent', 'write', 'arrive', 'refuse', 'answer', 'answer', 'cancel')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 80, size: 'max' }), fc.boolean(), (names, isGateway) => {
       const { steps, wanted, stored } = clientAndNode({ isGateway })
       for (const name of names) steps[name]()

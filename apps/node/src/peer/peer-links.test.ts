@@ -1,6 +1,6 @@
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
 import type { Clock } from '../platform/clock.ts'
@@ -206,12 +206,12 @@ describe('links between members', () => {
 })
 
 describe('the queue of a channel', () => {
-  it('keeps order, is bounded, drops the oldest, and asks for the whole state once it has drained', () => {
+  it('keeps order, is bounded, drops the oldest, and asks for the whole state once it has drained', async () => {
     const op = fc.oneof(
       { weight: 3, arbitrary: fc.record({ push: fc.integer({ min: 1, max: 3000 }) }) },
       { weight: 1, arbitrary: fc.record({ take: fc.integer({ min: 1, max: 400 }) }) },
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(op, { maxLength: 60 }), (ops) => {
         const sent: number[] = []
         const callbacks: (() => void)[] = []
@@ -253,10 +253,10 @@ describe('the queue of a channel', () => {
 })
 
 describe('the other clock', () => {
-  it('is known to within half the shortest round trip, whatever the delays', () => {
+  it('is known to within half the shortest round trip, whatever the delays', async () => {
     const delay = fc.integer({ min: 0, max: 500 })
     const ping = fc.record({ there: delay, back: delay, held: fc.integer({ min: 0, max: 50 }) })
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: -7200_000, max: 7200_000 }),
         fc.array(ping, { minLength: 1, maxLength: peerBounds.clockSamples }),

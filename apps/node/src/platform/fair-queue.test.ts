@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { FairQueue } from './fair-queue.ts'
 
@@ -42,14 +42,14 @@ test('an item above the bound is taken alone', () => {
   expect([sizes(), sizes(), sizes(), sizes()]).toEqual([[3], [50], [1], []])
 })
 
-test('whatever comes and goes, each item leaves once, in its order, and nobody is left out of a turn', () => {
+test('whatever comes and goes, each item leaves once, in its order, and nobody is left out of a turn', async () => {
   const push = fc.record({
     who: fc.constantFrom('a', 'b', 'c', 'd'),
     count: fc.integer({ min: 1, max: 1500 }),
   })
   const take = fc.record({ items: fc.integer({ min: 1, max: 40 }), size: fc.integer({ min: 1, max: 200 }) })
   const step = fc.oneof(push, take)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       const queue = new FairQueue<Item>(({ size }) => size)
       /** The model: what waits of each. */

@@ -1,13 +1,13 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Metrics } from './metrics.ts'
 
 /** Buckets lie a fifth apart, so a percentile is right within that. */
 const bucketFactor = 1.2
 
-test('percentiles are those of the times since the last call, within a bucket', () => {
+test('percentiles are those of the times since the last call, within a bucket', async () => {
   const times = fc.array(fc.double({ min: 0.2, max: 5000, noNaN: true }), { minLength: 1, maxLength: 300 })
-  fc.assert(
+  await fc.assert(
     fc.property(times, (list) => {
       const metrics = new Metrics()
       for (const ms of list) metrics.messageStored(ms)

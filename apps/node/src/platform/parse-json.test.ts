@@ -1,5 +1,5 @@
 import { limits } from '@holdfast/api/contract/limits'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { flattenDeepJson, parseJson } from './parse-json.ts'
 
@@ -11,9 +11,9 @@ test('JSON is parsed up to the nesting limit', () => {
   expect(parseJson(nested(500_000))).toBeUndefined()
 })
 
-test('flattening keeps what is too deep as its shortened source text, and changes nothing else', () => {
+test('flattening keeps what is too deep as its shortened source text, and changes nothing else', async () => {
   const values = fc.array(fc.oneof(fc.jsonValue({ maxDepth: 4 }), fc.constantFrom('[{', '\\', '"]')))
-  fc.assert(
+  await fc.assert(
     fc.property(values, (value) => {
       const text = JSON.stringify(value)
       const kept = JSON.stringify(text.length > 1000 ? `${text.slice(0, 1000)}…` : text)

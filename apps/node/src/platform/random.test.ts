@@ -1,5 +1,5 @@
 import { idSchema } from '@holdfast/api/contract/names'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { IdMaker, newId, randomToken } from './random.ts'
 
@@ -9,8 +9,8 @@ test('ids match the contract and differ', () => {
   expect(new Set(made).size).toBe(made.length)
 })
 
-test('ids sort by creation, whatever the clock does', () => {
-  fc.assert(
+test('ids sort by creation, whatever the clock does', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 1_700_000_000_000, max: 1_700_000_000_020 })), (times) => {
       const maker = new IdMaker()
       const made = times.map((at) => maker.next('p', at))

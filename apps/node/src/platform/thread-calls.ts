@@ -98,7 +98,7 @@ export class ThreadCalls<Q extends CallTable> {
     const { url, name, data, resourceLimits = {} } = this.options
     const worker = new Worker(url, { workerData: data, name, resourceLimits })
     return new Promise((resolve, reject) => {
-      worker.on('error', (error) => {
+      worker.on('error', (error: Error) => {
         reject(error)
         this.died(error)
       })

@@ -1,5 +1,5 @@
 import { setImmediate as nextRound } from 'node:timers/promises'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { TestClock } from '../trust/clock-fixture.ts'
 import { busyRound, expeditedSliceMs, maxRestingPieces, sliceMs, TimeSlices } from './time-slices.ts'
@@ -141,7 +141,7 @@ test('whatever comes, all of it is done, in its owner’s order, and everybody w
     rounds: fc.integer({ min: 0, max: 2 }),
   })
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 20 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 20 }), async (steps) => {
       const { clock, slices } = start()
       const waiting: Record<string, number[]> = { a: [], b: [], c: [] }
       /** Rounds since each had something done, while something waited. */
@@ -183,7 +183,7 @@ test('however its owners rest, all work is done, in their order', async () => {
     thenMs: fc.constantFrom(0, 5, 30),
   })
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 12 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 12 }), async (steps) => {
       const { clock, slices } = start()
       const given = { a: [] as number[], b: [] as number[] }
       const done = { a: [] as number[], b: [] as number[] }

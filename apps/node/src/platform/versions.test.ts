@@ -14,12 +14,14 @@ const ordered = [
   '1.0.0',
 ]
 
-test('versions stand in the order of releases', () => {
-  const shuffled = fc.sample(fc.shuffledSubarray(ordered, { minLength: ordered.length }), 20)
+test('versions stand in the order of releases', async () => {
+  const shuffled = await fc.sample(fc.shuffledSubarray(ordered, { minLength: ordered.length }), {
+    numRuns: 20,
+  })
   for (const each of shuffled) expect([...each].sort(compareVersions)).toEqual(ordered)
 })
 
-test('comparing is antisymmetric, and zero only for the same', () => {
+test('comparing is antisymmetric, and zero only for the same', async () => {
   const version = fc
     .tuple(
       fc.nat(99),
@@ -28,7 +30,7 @@ test('comparing is antisymmetric, and zero only for the same', () => {
       fc.option(fc.stringMatching(/^(0|[1-9]\d{0,3}|[a-z]{1,5})(\.(0|[1-9]\d{0,3}|[a-z]{1,5}))?$/)),
     )
     .map(([a, b, c, pre]) => `${a}.${b}.${c}${pre === null ? '' : `-${pre}`}`)
-  fc.assert(
+  await fc.assert(
     fc.property(version, version, (a, b) => {
       expect(Math.sign(compareVersions(a, b))).toBe(-Math.sign(compareVersions(b, a)) + 0)
       expect(compareVersions(a, b) === 0).toBe(a === b)

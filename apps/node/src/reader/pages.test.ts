@@ -1,7 +1,7 @@
 import type { Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { priorities } from '@holdfast/api/contract/names'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { commandKinds } from '../state/command-fixture.ts'
 import { commandTypes } from '../state/commands.ts'
@@ -28,12 +28,12 @@ function read(machine: TestMachine, range: { before?: number; after?: number; li
   return { seqs: entries.map((entry) => entry.seq), more }
 }
 
-test('a page is the part of the sequence that was asked for', () => {
+test('a page is the part of the sequence that was asked for', async () => {
   const count = 30
   using machine = filled(Array.from({ length: count - firstEntries }, (_, i) => `m${i}`))
   const all = Array.from({ length: count }, (_, i) => i + 1)
   const seq = fc.option(fc.integer({ min: 0, max: count + 2 }), { nil: undefined })
-  fc.assert(
+  await fc.assert(
     fc.property(seq, seq, fc.integer({ min: 1, max: 40 }), (before, after, limit) => {
       const within = all.filter((n) => n > (after ?? 0) && n < (before ?? Number.POSITIVE_INFINITY))
       const expected = after === undefined ? within.slice(-limit) : within.slice(0, limit)
@@ -60,10 +60,10 @@ test('a page of large entries ends early and says that there is more; following 
   expect(newest.seqs.length).toBeLessThan(50)
 })
 
-test('an entry that was just stored reads the same, byte for byte, live and in a page', () => {
+test('an entry that was just stored reads the same, byte for byte, live and in a page', async () => {
   const talk = fc.oneof(...['message', 'edit', 'delete'].map((kind) => commandKinds.get(kind)!))
   let compared = 0
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(talk, { minLength: 1, maxLength: 40 }), (commands) => {
       using machine = populated()
       const pages = new Pages(machine.db)

@@ -1,6 +1,6 @@
 import { parseSearchQuery } from '@holdfast/api/contract/search-query'
 import { openDatabase } from '@holdfast/db'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, expect, test } from 'vitest'
 import { ErasureFacility } from '../state/erasure-fixture.ts'
 import { owner } from '../state/machine-fixture.ts'
@@ -68,9 +68,9 @@ test('a phrase is highlighted as a whole', () => {
   expect(search('"pump 3"')[0]?.snippet).toBe('\u2068pump 3\u2069 failed')
 })
 
-test('property: the index and the matcher for queued messages agree', () => {
+test('property: the index and the matcher for queued messages agree', async () => {
   const piece = fc.constantFrom(...'pump |3|"| -|rf|rm |test |10.|0.|1|泵|号|检修| |*| NOT '.split('|'))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { minLength: 1, maxLength: 5 }), (pieces) => {
       const query = pieces.join('')
       const { words, excluded } = parseSearchQuery(query)

@@ -1,5 +1,5 @@
 import type { Entry } from '@holdfast/api/contract/frames'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { commandTypes } from '../state/commands.ts'
 import { idOf, TestMachine } from '../state/machine-fixture.ts'
@@ -19,9 +19,9 @@ function withReplies(targets: readonly (number | null)[]): TestMachine {
   return machine
 }
 
-test('every message leads to the same thread, in pages of any size, and hidden history is never followed', () => {
+test('every message leads to the same thread, in pages of any size, and hidden history is never followed', async () => {
   const choices = fc.array(fc.option(fc.nat(), { freq: 4 }), { minLength: 1, maxLength: 25 })
-  fc.assert(
+  await fc.assert(
     fc.property(
       choices,
       fc.integer({ min: 1, max: 6 }),
@@ -46,7 +46,7 @@ test('every message leads to the same thread, in pages of any size, and hidden h
           expect(entriesOf(newest.rootText).map((root) => root.seq)).toEqual(rootSeq < from ? [] : [rootSeq])
           expect(entriesOf(newest.text).map((reply) => reply.seq)).toEqual(expected.slice(-limit))
           const seen: number[] = []
-          for (let more = true; more; ) {
+          for (let more = true; more;) {
             const page = pages.thread({ ...channel, from, seq, limit, after: seen.at(-1) ?? 0 })
             seen.push(...entriesOf(page.text).map((reply) => reply.seq))
             more = page.more

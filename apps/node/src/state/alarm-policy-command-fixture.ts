@@ -1,5 +1,5 @@
 /** Payloads of the commands that save alarm policies and duty roles, for property tests. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { channelId, line, pick } from './value-fixture.ts'
 
 const few = <T>(item: fc.Arbitrary<T>) => fc.array(item, { maxLength: 2 })

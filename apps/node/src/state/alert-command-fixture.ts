@@ -1,5 +1,5 @@
 /** Payloads of the alert commands, for property tests. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { channelId, line, pick } from './value-fixture.ts'
 
 const version = fc.integer({ min: 0, max: 3 })

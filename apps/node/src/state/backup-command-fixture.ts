@@ -1,5 +1,5 @@
 /** Payloads of the backup commands, for property tests. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { hash, line, nodeId } from './value-fixture.ts'
 
 /** The node that takes a restored state over is new, or one that is known, which is refused. */

@@ -1,6 +1,6 @@
 /** Payloads of the commands about site certificates. */
 import { acmeConfig, type CertificateView } from '@holdfast/api/contract/certificate'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 const names = ['chat.example.org']
 const scope = fc.constant('core')

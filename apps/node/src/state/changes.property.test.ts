@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../test/effort.ts'
 import { forgetChanges } from './changes.ts'
@@ -103,12 +103,12 @@ function isTold(
   )
 }
 
-test('no row that leaves home changes without its note at the index of the batch', () => {
+test('no row that leaves home changes without its note at the index of the batch', async () => {
   const history = fc.array(fc.array(sensibleCommand, { minLength: 1, maxLength: 6 }), {
     minLength: 5,
     maxLength: 25,
   })
-  fc.assert(
+  await fc.assert(
     fc.property(history, (batches) => {
       using machine = populated()
       let at = 10_000

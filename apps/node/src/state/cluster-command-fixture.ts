@@ -1,5 +1,5 @@
 /** Payloads of the commands about the nodes of a cluster and their updates. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { rotationEvents } from './rotation.ts'
 import { authority, byId, channelId, hash, line, nodeId, pick, retentionMs } from './value-fixture.ts'
 

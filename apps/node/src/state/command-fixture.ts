@@ -1,7 +1,7 @@
 /** Commands for property tests: mostly sensible ones over few names, so that they meet, and some that make no sense. */
 
 import { memberRoles } from '@holdfast/api/contract/names'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { RepairName } from '../upgrade/repairs/repairs.ts'
 import { alarmPolicyPayloads } from './alarm-policy-command-fixture.ts'
 import { spanOf } from './alarms/timeline-spans.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../test/effort.ts'
 import { seedOr } from '../../test/seed.ts'
@@ -51,13 +51,13 @@ function follow(directory: Directory, { effects }: Applied, writer: Directory): 
   }
 }
 
-test('incremental updates equal a full reload, on the writer and on a thread that lags behind the database', () => {
+test('incremental updates equal a full reload, on the writer and on a thread that lags behind the database', async () => {
   const step = fc.record({
     commands: fc.array(membershipCommand, { minLength: 1, maxLength: 5 }),
     lags: fc.boolean(),
   })
   let incremental = 0
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 30 }), (steps) => {
       using core = populated()
       core.machine.load()

@@ -1,5 +1,5 @@
 /** Commands about edge nodes, for property tests. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { idOf } from './machine-fixture.ts'
 
 const pick = (prefix: string, count: number) => fc.integer({ min: 1, max: count }).map((n) => idOf(prefix, n))

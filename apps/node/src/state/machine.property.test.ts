@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { cases } from '../../test/effort.ts'
 import { seedRange } from '../../test/seed.ts'
@@ -49,7 +49,7 @@ const mostHistories = 2000
 const typeNames = Object.keys(commandTypes)
 const nounOf = (kind: string) => kind.split('.')[0]
 
-test('the generators make each command succeed, and many be refused', () => {
+test('the generators make each command succeed, and many be refused', async () => {
   const missing = new Map(commandKinds)
   // A second facility is refused in every facility.
   missing.delete('facility.create')
@@ -60,7 +60,7 @@ test('the generators make each command succeed, and many be refused', () => {
     const [wanted, arbitrary] = [...missing][seed % missing.size]!
     const related = [...commandKinds].filter(([kind]) => nounOf(kind) === nounOf(wanted))
     const drawn = fc.oneof(sensibleCommand, arbitrary, fc.oneof(...related.map(([, each]) => each)))
-    const batches = fc.sample(history(drawn, 30), { numRuns: 8, seed }).flat()
+    const batches = (await fc.sample(history(drawn, 30), { numRuns: 8, seed })).flat()
     using machine = populated()
     run(machine, batches, ({ outcomes }, i) => {
       for (const [at, outcome] of outcomes.entries()) {
@@ -76,8 +76,8 @@ test('the generators make each command succeed, and many be refused', () => {
 })
 
 describe('after every batch', () => {
-  test('sequences are dense, the audit chain holds, and memory is what the database says', () => {
-    fc.assert(
+  test('sequences are dense, the audit chain holds, and memory is what the database says', async () => {
+    await fc.assert(
       fc.property(history(command, 25), (batches) => {
         using machine = populated()
         run(machine, batches, (applied, i) => {
@@ -93,8 +93,8 @@ describe('after every batch', () => {
     )
   })
 
-  test('a client id of a sender stands for one entry as long as that is kept, however often it comes', () => {
-    fc.assert(
+  test('a client id of a sender stands for one entry as long as that is kept, however often it comes', async () => {
+    await fc.assert(
       fc.property(history(sensibleCommand, 25), (batches) => {
         using machine = populated()
         const stored = new Map<string, { channelNo: unknown; seq: number }>()
@@ -142,8 +142,8 @@ function seqOf(outcome: Applied['outcomes'][number]): number | null {
   return 'value' in outcome ? (outcome.value as { seq: number }).seq : null
 }
 
-test('a refused command leaves rows, effects and the audit chain as they were', () => {
-  fc.assert(
+test('a refused command leaves rows, effects and the audit chain as they were', async () => {
+  await fc.assert(
     fc.property(
       history(command, 12),
       fc.array(command, { minLength: 1, maxLength: 12 }),
@@ -165,8 +165,8 @@ test('a refused command leaves rows, effects and the audit chain as they were', 
   )
 })
 
-test('two machines that apply the same batches are equal in every byte, also when one restarts between them', () => {
-  fc.assert(
+test('two machines that apply the same batches are equal in every byte, also when one restarts between them', async () => {
+  await fc.assert(
     fc.property(history(command, 20), fc.nat(), (batches, cut) => {
       using one = new TestMachine().setUp().populate()
       using other = new TestMachine().setUp().populate()
@@ -188,8 +188,8 @@ test('two machines that apply the same batches are equal in every byte, also whe
   )
 })
 
-test('apply is total: no command, whatever it is, keeps the rest of its batch from being applied', () => {
-  fc.assert(
+test('apply is total: no command, whatever it is, keeps the rest of its batch from being applied', async () => {
+  await fc.assert(
     fc.property(
       history(sensibleCommand, 8),
       fc.array(brokenCommand, { minLength: 1, maxLength: 30 }),

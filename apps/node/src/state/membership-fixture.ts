@@ -1,5 +1,5 @@
 /** Random commands that change people, memberships, sessions and devices in a populated `TestMachine`. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { commandKinds } from './command-fixture.ts'
 import { commandTypes } from './commands.ts'
 import { idOf, owner } from './machine-fixture.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { channelId, line, pick } from './value-fixture.ts'
 
 const personId = pick('p', 6)

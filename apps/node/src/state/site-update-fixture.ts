@@ -1,5 +1,5 @@
 /** Commands about updates of edge nodes and relays, for property tests. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { idOf } from './machine-fixture.ts'
 import { siteProgressSchema } from './site-update.ts'
 

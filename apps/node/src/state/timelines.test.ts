@@ -2,7 +2,7 @@ import { cpSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { limits } from '@holdfast/api/contract/limits'
 import { clusterMigrations, openDatabase } from '@holdfast/db'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { TestMachine } from './machine-fixture.ts'
 import {
@@ -153,8 +153,8 @@ const step = fc.oneof(
   fc.record({ do: fc.constant('copy' as const), on: fc.nat(3) }),
 )
 
-test('whatever was copied, set back and started: no client is told to share an entry that is another one', () => {
-  fc.assert(
+test('whatever was copied, set back and started: no client is told to share an entry that is another one', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
       using all = new DisposableStack()
       const machines = [all.use(new TestMachine().setUp().populate())]

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { pick } from './value-fixture.ts'
 
 const program = pick('p', 6)

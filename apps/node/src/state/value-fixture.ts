@@ -1,5 +1,5 @@
 /** The few names and values that commands of property tests share, so that they meet. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { idOf } from './machine-fixture.ts'
 
 export const channels = 4

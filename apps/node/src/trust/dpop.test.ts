@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { deviceKeyOf, generateKeyPair } from '@holdfast/api/client/device-key'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { calculateJwkThumbprint, exportJWK, type JWK, SignJWT } from 'jose'
 import { describe, expect, it } from 'vitest'
 import { TestClock } from './clock-fixture.ts'
@@ -240,7 +240,7 @@ describe('DpopVerifier', () => {
     const digits = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_.'
     const change = fc.tuple(fc.nat(proof.length - 1), fc.constantFrom(...digits))
     await fc.assert(
-      fc.asyncProperty(change, async ([at, digit]) => {
+      fc.property(change, async ([at, digit]) => {
         fc.pre(proof[at] !== digit && !isPaddingBit(proof, at, digit))
         const refusal = await verdict(proof.slice(0, at) + digit + proof.slice(at + 1))
         expect(refusal).toContain('proof-invalid')
@@ -257,7 +257,7 @@ describe('DpopVerifier', () => {
       fc.constant('x'.repeat(dpopLimits.proofCharacters + 1)),
     )
     await fc.assert(
-      fc.asyncProperty(text, async (each) => {
+      fc.property(text, async (each) => {
         expect(await verdict(each)).toContain('proof-invalid')
       }),
       { numRuns: 500 },

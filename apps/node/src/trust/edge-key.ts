@@ -1,4 +1,3 @@
-import type { JsonWebKey } from 'node:crypto'
 import { join } from 'node:path'
 import type { DeviceKey } from '@holdfast/api/client/device-key'
 import { createKeyFile, loadKeyFile } from '@holdfast/api/client/node-key-file'

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { generatePassword } from '@holdfast/api/client/made-password'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { checkPassword } from './password-rules.ts'
 
@@ -80,8 +80,8 @@ describe('checkPassword', () => {
     expect(verdict('ab12'.repeat(100))).toContain('is too long')
   })
 
-  it('answers for any text without another error', () => {
-    fc.assert(
+  it('answers for any text without another error', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 300 }), (text) => {
         expect(verdict(text)).not.toBe('')
       }),

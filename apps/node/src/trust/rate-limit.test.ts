@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { TestClock } from './clock-fixture.ts'
 import { addressKey, RateLimiter } from './rate-limit.ts'
@@ -52,13 +52,13 @@ describe('RateLimiter', () => {
     expect([limiter.waitMs('a', 3), limiter.waitMs('b', 3)]).toEqual([4000, 0])
   })
 
-  it('never gives one key more than the burst and what time brings, whatever the order of events', () => {
+  it('never gives one key more than the burst and what time brings, whatever the order of events', async () => {
     const event = fc.record({
       key: fc.constantFrom('a', 'b'),
       cost: fc.integer({ min: 1, max: 4 }),
       ms: fc.nat(5000),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 60 }), (events) => {
         const clock = new TestClock()
         const limiter = new RateLimiter(limit, clock)
@@ -93,8 +93,8 @@ describe('addressKey', () => {
     expect(addressKey(remote)).toBe(key)
   })
 
-  it('is the same for all addresses of a /64 and for no other', () => {
-    fc.assert(
+  it('is the same for all addresses of a /64 and for no other', async () => {
+    await fc.assert(
       fc.property(fc.ipV6(), fc.ipV6(), (a, b) => {
         fc.pre(!a.includes('.') && !b.includes('.'))
         const network = (address: string) => new URL(`http://[${address}]`).hostname

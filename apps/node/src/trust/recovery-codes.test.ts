@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { normaliseCode, randomCode } from './crockford.ts'
 import {
@@ -24,14 +24,14 @@ describe('recovery codes', () => {
     expect(new Set(randomCode(4000).replaceAll('-', '')).size).toBe(32)
   })
 
-  it('are recognised however they are typed', () => {
+  it('are recognised however they are typed', async () => {
     const style = fc.record({
       lower: fc.boolean(),
       separators: fc.array(fc.constantFrom('', ' ', '-', ' - ', '–'), { minLength: 16, maxLength: 16 }),
       o: fc.boolean(),
       one: fc.constantFrom('1', 'I', 'l', 'L'),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(style, ({ lower, separators, o, one }) => {
         const [made] = newRecoveryCodes(1)
         const digits = [...(made?.code ?? '').replaceAll('-', '')]
@@ -58,8 +58,8 @@ describe('recovery codes', () => {
     }
   })
 
-  it('never throw on any text', () => {
-    fc.assert(
+  it('never throw on any text', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 80 }), (text) => {
         const digits = normaliseCode(text, 16)
         if (digits !== null) expect(normaliseCode(digits, 16)).toBe(digits)

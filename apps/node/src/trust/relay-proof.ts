@@ -2,15 +2,7 @@
  * A relay signs its claims about a connection with the key that authenticates it to the core. A proof consists of the P-256 public key
  * (x and y), followed by a signature over the claims and that key (ECDSA with SHA-256).
  */
-import {
-  createHash,
-  createPrivateKey,
-  createPublicKey,
-  type JsonWebKey,
-  type KeyObject,
-  sign,
-  verify,
-} from 'node:crypto'
+import { createHash, createPrivateKey, createPublicKey, type KeyObject, sign, verify } from 'node:crypto'
 
 const coordinateBytes = 32
 const keyBytes = 2 * coordinateBytes

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { TestClock } from './clock-fixture.ts'
 import { ReplayGuard } from './replay-guard.ts'
@@ -7,13 +7,13 @@ const bounds = { keepMs: 1000, perOwner: 4, inAll: 8, few: 1 }
 const full = expect.objectContaining({ code: 'rate-limited' })
 
 describe('ReplayGuard', () => {
-  it('admits an identifier once in the time it keeps, whatever the order of events', () => {
+  it('admits an identifier once in the time it keeps, whatever the order of events', async () => {
     const event = fc.record({
       owner: fc.constantFrom('x', 'y'),
       id: fc.constantFrom('a', 'b', 'c'),
       ms: fc.nat(2500),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 60 }), (events) => {
         const clock = new TestClock()
         const guard = new ReplayGuard(bounds, clock)

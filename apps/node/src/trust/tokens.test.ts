@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { hashToken, isSessionToken, newSessionToken, secretsEqual } from './tokens.ts'
 
@@ -24,8 +24,8 @@ describe('session tokens', () => {
 })
 
 describe('secretsEqual', () => {
-  it('agrees with equality, also for different lengths', () => {
-    fc.assert(
+  it('agrees with equality, also for different lengths', async () => {
+    await fc.assert(
       fc.property(fc.string(), fc.string(), (a, b) => {
         expect(secretsEqual(a, a)).toBe(true)
         expect(secretsEqual(a, b)).toBe(a === b)

@@ -3,7 +3,7 @@ import { type ClientFrameType, clientFrames, closeCodes } from '@holdfast/api/co
 import { limits } from '@holdfast/api/contract/limits'
 import { appRouter } from '@holdfast/api/router'
 import { describedProcedures, procedureKinds } from '@holdfast/api/router/openapi'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeAll, expect, test } from 'vitest'
 import type { ZodType } from 'zod'
 import { cases } from '../effort.ts'
@@ -84,14 +84,14 @@ async function post(path: string, body: string, token = shared.node.owner.token)
 
 test.each(frameTypes)('generated %s frames cause no internal error', async (type) => {
   const logged = shared.node.log.length
-  const frames = fc.sample(inputsOf(clientFrames[type], known), { seed, numRuns: cases(40, 10) })
+  const frames = await fc.sample(inputsOf(clientFrames[type], known), { seed, numRuns: cases(40, 10) })
   const errors = await errorsOf(frames.map((frame) => JSON.stringify(frame)))
   expect(errors.filter(({ code }) => code === 'internal')).toEqual([])
   expect(shared.node.log.slice(logged)).not.toContain('unexpected error')
 })
 
 test.each(frameTypes)('a %s frame is refused if any field is nested too deeply', async (type) => {
-  const [frame] = fc.sample(inputsOf(clientFrames[type], known), { seed, numRuns: 1 })
+  const [frame] = await fc.sample(inputsOf(clientFrames[type], known), { seed, numRuns: 1 })
   const fields = [...fieldsOf(clientFrames[type]).filter((name) => name !== 't'), 'data']
   // Of a repeated name, the last value counts.
   const errors = await errorsOf(
@@ -124,7 +124,7 @@ test('generated input to the public queries causes no internal error', async () 
   for (const path of queries) {
     const [schema] = procedures[path]?._def.inputs ?? []
     if (schema === undefined) continue
-    for (const input of fc.sample(inputsOf(schema, known), { seed, numRuns: cases(10, 4) })) {
+    for (const input of await fc.sample(inputsOf(schema, known), { seed, numRuns: cases(10, 4) })) {
       const body = JSON.stringify(input)
       if ((await post(`/api/v1/${path}`, body)).status === 500) failures.push(`${path} ${body}`)
     }

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs'
 import type { Client } from '@holdfast/api/client/client'
 import { errorStatus } from '@holdfast/api/contract/errors'
 import { closeCodes } from '@holdfast/api/contract/frames'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../effort.ts'
 import { eventually, type Person, startNode, type TestNode } from '../harness.ts'
@@ -44,7 +44,7 @@ test('hostile frames are answered or end their connection; nobody else notices',
     authenticated: fc.boolean(),
     messages: fc.array(hostileMessage(channels), { minLength: messagesPerRun, maxLength: messagesPerRun }),
   })
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.tuple(...Array<typeof arbitrary>(attackers).fill(arbitrary)),
     async (runs) => {
       const counts = await Promise.all(

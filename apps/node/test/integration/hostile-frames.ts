@@ -1,7 +1,7 @@
 /** What a hostile or broken client may write into a socket. */
 import { type ClientFrameType, clientFrames } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { WebSocket } from 'ws'
 
 /** One WebSocket message, or bytes that are none. */

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { inEnglish } from '@holdfast/api/contract/node-text'
 import { ruleOf } from '@holdfast/api/contract/operations'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { leftBy } from '../../src/data/left-messages.ts'
 import { newRecoveryKey } from '../../src/services/operations/backup/recovery-key.ts'
@@ -17,7 +17,7 @@ import { type OperationCase, operationCases } from '../operation-cases.ts'
 import { settled } from '../settled.ts'
 import { receiveWebhook } from '../webhook-receiver.ts'
 
-const [all = []] = fc.sample(operationCases, 1)
+const [all = []] = await fc.sample(operationCases, { numRuns: 1 })
 /** Only an operation with text becomes an undelivered message. */
 const withText = all.filter((each) => 'body' in each)
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-paths-'))

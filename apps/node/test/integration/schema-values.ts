@@ -1,5 +1,5 @@
 /** Generates input from a schema of the contract, so that a new frame, procedure or field is fuzzed without an edit here. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import * as z from 'zod'
 
 type Schema = z.core.JSONSchema.JSONSchema

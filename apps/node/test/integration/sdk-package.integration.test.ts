@@ -3,7 +3,7 @@ import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { createHash, randomBytes } from 'node:crypto'
 import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { delimiter, dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { connect, type Message } from '@holdfast/api/sdk/node'
@@ -15,10 +15,6 @@ import { tempFolder } from '../terminal.ts'
 
 const shared = sharedNode()
 const python = '/usr/bin/python3'
-/** The one that runs the tests, and the older ones that `npm test` brings. */
-const nodes = [process.execPath, ...globSync(join(repoRoot, '.tools/node/*/node_modules/*/bin/node'))]
-if (nodes.length === 1)
-  throw new Error('The older Node versions are missing: `npm test -- sdk-package` installs them.')
 
 const sdk = '@holdfast/client'
 const typed = `
@@ -47,8 +43,8 @@ const examples = join(repoRoot, 'examples')
 /** Examples that have been started, for names that differ. */
 const programs: string[] = []
 
-/** An empty project with the package of the node, which npm installs on `nodePath`. */
-async function project(nodePath = process.execPath, file?: string): Promise<string> {
+/** An empty project with the package of the node. */
+async function project(file?: string): Promise<string> {
   const { node } = shared
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-project-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
@@ -58,7 +54,6 @@ async function project(nodePath = process.execPath, file?: string): Promise<stri
   writeFileSync(join(folder, 'package.json'), '{"type":"module","private":true}')
   execFileSync('npm', ['install', '--no-audit', '--cafile', 'ca.pem', `${node.url}/sdk/${file ?? archive}`], {
     cwd: folder,
-    env: { ...process.env, PATH: [dirname(nodePath), process.env.PATH].join(delimiter) },
   })
   return folder
 }
@@ -82,9 +77,9 @@ async function bot(channel: string, name: string) {
   return shared.node.owner.api.tokens.create.mutate({ name, channels: [channel], can: ['read', 'post'] })
 }
 
-test.each(nodes)('%s: the package fits into an empty project with strict TypeScript', async (nodePath) => {
+test('the package fits into an empty project with strict TypeScript', async () => {
   const { node } = shared
-  const folder = await project(nodePath)
+  const folder = await project()
   writeFileSync(join(folder, 'bot.ts'), typed)
   const compilerOptions = {
     ...{ strict: true, exactOptionalPropertyTypes: true, noUncheckedIndexedAccess: true },
@@ -98,11 +93,10 @@ test.each(nodes)('%s: the package fits into an empty project with strict TypeScr
 
   writeFileSync(join(folder, 'sender.js'), sender)
   const channel = await node.newChannel([])
-  const { token } = await bot(channel, `sender-${nodes.indexOf(nodePath)}`)
-  execFileSync(nodePath, ['sender.js', node.url, token, channel], { cwd: folder })
-  const version = execFileSync(nodePath, ['--version'], { encoding: 'utf8' }).trim().slice(1)
+  const { token } = await bot(channel, 'sender')
+  execFileSync(process.execPath, ['sender.js', node.url, token, channel], { cwd: folder })
   const { entries } = await node.owner.api.messages.page.query({ channel })
-  expect(entries.map(({ body }) => body)).toEqual([`from Node ${version}`])
+  expect(entries.map(({ body }) => body)).toEqual([`from Node ${process.versions.node}`])
 })
 
 /** A program of the examples in `folder`, once it is connected. */
@@ -318,7 +312,7 @@ test('a session of a program with a password is renewed when it ends', async () 
 
 test.for(['', '-0.2.0', '-0.3.0'])('holdfast-client%s installs from the node and posts', async (suffix) => {
   const { node } = shared
-  const folder = await project(process.execPath, `holdfast-client${suffix}.tgz`)
+  const folder = await project(`holdfast-client${suffix}.tgz`)
   const channel = await node.newChannel([])
   const { token } = await bot(channel, `address${suffix.replaceAll('.', '')}`)
   const program = `import { connect } from '@holdfast/client'

@@ -1,5 +1,5 @@
 /** Clients of a facility that goes back to an earlier state: none passes over an entry whose sequence was given before. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
 import type { Entry } from '../contract/frames.ts'
@@ -162,7 +162,7 @@ const step = fc.oneof(
 
 test('whatever is restored and whenever, the application ends with what the facility has', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 25 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 25 }), async (steps) => {
       await using server = await TestServer.start(wellBehaved, 2)
       const reader = new Reader()
       let client = connected(server)

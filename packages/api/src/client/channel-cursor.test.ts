@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Entry } from '../contract/frames.ts'
 import { ChannelCursor, createHeldBudget } from './channel-cursor.ts'
@@ -26,8 +26,8 @@ function drain(cursor: ChannelCursor, head: number, size: number): number[] {
   }
 }
 
-test('whatever arrives in whatever order with however little room, entries are taken in order, each once', () => {
-  fc.assert(
+test('whatever arrives in whatever order with however little room, entries are taken in order, each once', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.array(fc.integer({ min: 1, max: 40 }), { maxLength: 20 }), { maxLength: 8 }),
       fc.integer({ min: 1, max: 20_000 }),
@@ -52,8 +52,8 @@ test('whatever arrives in whatever order with however little room, entries are t
   )
 })
 
-test('what is held stays within the budget, save for one entry that lets the channel move', () => {
-  fc.assert(
+test('what is held stays within the budget, save for one entry that lets the channel move', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 2, max: 1000 }), { maxLength: 200 }), (seqs) => {
       const budget = createHeldBudget(5000)
       const cursor = new ChannelCursor({ channel, position: 0, anchored: true, budget })

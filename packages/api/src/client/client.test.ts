@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { WebSocket } from 'ws'
 import type { HoldfastError } from '../contract/errors.ts'
@@ -86,7 +86,7 @@ test('a request for history too many is refused by its promise, as everything el
 describe('against a node and a network that misbehave', () => {
   test('entries come in order, each once; every send is stored once, and acknowledged with its own place', async () => {
     await fc.assert(
-      fc.asyncProperty(misbehaviour, steps, fc.boolean(), async (bad, script, slow) => {
+      fc.property(misbehaviour, steps, fc.boolean(), async (bad, script, slow) => {
         await using server = await TestServer.start(bad, 3)
         using client = open(server, { begin: 'oldest' })
         const seen = new Map<string, number[]>()
@@ -121,7 +121,7 @@ describe('against a node and a network that misbehave', () => {
 
   test('a program that was away gets exactly what it missed', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         misbehaviour,
         fc.integer({ min: 0, max: 40 }),
         fc.integer({ min: 0, max: 40 }),

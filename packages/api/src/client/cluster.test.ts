@@ -1,5 +1,5 @@
 /** The client against several nodes that share one log and fail in turn. A failing case is printed with its seed. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, describe, expect, test, vi } from 'vitest'
 import { WebSocket } from 'ws'
 import type { Entry } from '../contract/frames.ts'
@@ -126,7 +126,7 @@ const misbehaviour: fc.Arbitrary<Misbehaviour> = fc.record({
 describe('while nodes fail in turn', () => {
   test('nothing acknowledged is lost, nothing comes twice, all in order, and one good node is enough', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         misbehaviour,
         fc.constantFrom(2, 3, 5),
         fc.array(step, { maxLength: 50 }),
@@ -171,7 +171,7 @@ describe('while nodes fail in turn', () => {
         },
       ),
       // A case that hangs is a failure too, and is shown with its seed.
-      { numRuns: 100, timeout: hangGuardMs, endOnFailure: true },
+      { numRuns: 100, plugins: [fc.timeout(hangGuardMs)], endOnFailure: true },
     )
   })
 })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import Papa from 'papaparse'
 import { expect, test } from 'vitest'
 import { csvLines } from './csv-lines.ts'
@@ -15,9 +15,9 @@ test.each([
   expect(csvLines([[1, value]])).toBe(`1,${field}\r\n`)
 })
 
-test('no cell is a formula, whichever separator a spreadsheet uses, and only apostrophes are added', () => {
+test('no cell is a formula, whichever separator a spreadsheet uses, and only apostrophes are added', async () => {
   const text = fc.string({ unit: fc.constantFrom(...'a=+-@;,\t\r\n "') })
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (first, second) => {
       const csv = csvLines([[first, second]])
       const [fields = []] = Papa.parse<string[]>(csv, { delimiter: ',', newline: '\r\n' }).data

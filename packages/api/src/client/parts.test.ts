@@ -1,5 +1,5 @@
 /** The small parts of the SDK, each against what it promises. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { bodySchema, type ClientFrame } from '../contract/frames.ts'
 import { limits } from '../contract/limits.ts'
@@ -14,8 +14,8 @@ import { Receipts } from './receipts.ts'
 import { clientUrl, nodeOrigin } from './urls.ts'
 
 describe('message ids', () => {
-  test('grow strictly, whatever the clock does, and fit the contract', () => {
-    fc.assert(
+  test('grow strictly, whatever the clock does, and fit the contract', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 0, max: 2 ** 41 }), { minLength: 2 }),
         fc.integer({ min: 0, max: 255 }),
@@ -68,8 +68,8 @@ describe('the table of the connection', () => {
   })
 })
 
-test('packing keeps order and every limit', () => {
-  fc.assert(
+test('packing keeps order and every limit', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.string({ unit: 'binary', maxLength: 60 }), { minLength: 1 }),
       fc.integer({ min: 300, max: 3000 }),
@@ -113,8 +113,8 @@ describe('what comes from a node', () => {
     ).toThrow(/another channel/)
   })
 
-  test('no text makes the parser throw anything but its own error', () => {
-    fc.assert(
+  test('no text makes the parser throw anything but its own error', async () => {
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.json(),
@@ -164,7 +164,7 @@ test('addresses are taken in the ways people write them', () => {
     expect(() => nodeOrigin(local), local).toThrow(/link-local address/)
 })
 
-test('what is checked before it is sent is what the node checks', () => {
+test('what is checked before it is sent is what the node checks', async () => {
   const text = fc.oneof(
     fc.string({ unit: 'binary', maxLength: 80 }),
     fc.array(fc.nat(0xffff), { maxLength: 20 }).map((units) => String.fromCharCode(...units)),
@@ -172,7 +172,7 @@ test('what is checked before it is sent is what the node checks', () => {
       .record({ c: fc.constantFrom('a', 'ä', '字', '😀'), n: fc.integer({ min: 8000, max: 33_000 }) })
       .map(({ c, n }) => c.repeat(n)),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(text, (value) => {
       expect(bodyFault(value) === null).toBe(bodySchema.safeParse(value).success)
       expect(isClientId(value)).toBe(clientIdSchema.safeParse(value).success)

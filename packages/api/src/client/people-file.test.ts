@@ -1,15 +1,15 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { passwordSheet, readPeopleFile } from './people-file.ts'
 
 const quoted = (field: string) => `"${field.replaceAll('"', '""')}"`
 
-test('what a spreadsheet wrote comes in, whatever stands in the fields', () => {
+test('what a spreadsheet wrote comes in, whatever stands in the fields', async () => {
   // Fields are trimmed on the way in, and a password has no line end a person could type.
   const field = fc
     .string({ unit: 'grapheme', minLength: 1, maxLength: 30 })
     .filter((s) => s.trim() === s && !/[\p{C}\p{Zl}\p{Zp}\ufffd]/u.test(s))
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.record({ displayName: field, password: field }), { minLength: 1, maxLength: 20 }),
       (list) => {
@@ -101,8 +101,8 @@ test('regression: the sheet of passwords is a list itself, with the same people,
   for (const guarded of ["'=1+1", "'＝1+1"]) expect(passwordSheet(people)).toContain(guarded)
 })
 
-test('no text makes it throw', () => {
-  fc.assert(
+test('no text makes it throw', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: fc.constantFrom('"', ',', ';', '\n', '\r', 'a', 'name', ' ') }), (text) => {
       readPeopleFile(text)
       readPeopleFile(`name,role\n${text}`)

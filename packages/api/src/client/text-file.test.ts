@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { decodeText } from './text-file.ts'
 
@@ -31,8 +31,8 @@ test('of the beginning of a text the last letter is left out where it is cut', (
   })
 })
 
-test('any text in UTF-8 is itself, and any bytes are some text', () => {
-  fc.assert(
+test('any text in UTF-8 is itself, and any bytes are some text', async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: 'grapheme' }).filter((value) => !/[\0\ufeff]/.test(value)),
       (value) => {
@@ -40,5 +40,5 @@ test('any text in UTF-8 is itself, and any bytes are some text', () => {
       },
     ),
   )
-  fc.assert(fc.property(fc.uint8Array(), (bytes) => void decodeText(bytes)))
+  await fc.assert(fc.property(fc.uint8Array(), (bytes) => void decodeText(bytes)))
 })

@@ -8,7 +8,7 @@ export const trpcPath = '/trpc'
 /** They need the interface too (`fe80::1%eth0`), for which URLs have no place (RFC 4291, section 2.5.6). */
 const linkLocal = /^\w+:\/\/\[fe[89ab][0-9a-f]:/i
 
-/** `URL.parse`, which Node.js 20 and the oldest supported browsers lack. */
+/** `URL.parse`, which the oldest supported browsers lack. */
 export function parseUrl(address: string, base?: string): URL | null {
   try {
     return new URL(address, base)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { plainFileName } from './file-name.ts'
 
@@ -33,8 +33,8 @@ const hostile = fc
   )
   .map(([parts, times]) => parts.join('').repeat(times))
 
-test('whatever a name is, what is made of it can be stored anywhere, and made again it is the same', () => {
-  fc.assert(
+test('whatever a name is, what is made of it can be stored anywhere, and made again it is the same', async () => {
+  await fc.assert(
     fc.property(hostile, (given) => {
       const name = plainFileName(given)
       expect(name).not.toBe('')

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { forwardBody, ownText, parseForward } from './forwarding.ts'
 
@@ -11,11 +11,11 @@ test('a forwarded message is readable as plain text', () => {
   )
 })
 
-test('no comment or quoted text can change the attribution, or move into the other part', () => {
+test('no comment or quoted text can change the attribution, or move into the other part', async () => {
   const text = fc
     .array(fc.constantFrom('\n', '> ', '>', ' ', '@bo', '```', quote, 'x'))
     .map((parts) => parts.join(''))
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, fc.constantFrom('Bo', 'Osei, Ben', quote), (comment, quoted, author) => {
       const forward = { comment: comment.trim(), author, at, text: quoted === '' ? '' : `${quoted}.` }
       expect(parseForward(forwardBody(forward))).toEqual(forward)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { findMentions, mentionsUser } from './mentions.ts'
 
@@ -43,7 +43,7 @@ test.each([
   expect(find(text).map(({ name }) => name)).toEqual(names)
 })
 
-test('offsets point at the names in any text', () => {
+test('offsets point at the names in any text', async () => {
   const piece = fc.constantFrom(
     '@bo',
     '@',
@@ -61,7 +61,7 @@ test('offsets point at the names in any text', () => {
     '𠮷',
     '/',
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 30 }), (pieces) => {
       const text = pieces.join('')
       for (const { start, end } of find(text)) expect(text.slice(start, end)).toBe('@bo')

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { MemberState } from './cluster.ts'
 import { isVoter, quorumOf, removalOf, spareVoters } from './quorum.ts'
@@ -13,13 +13,13 @@ test('two quorums always share a voter, and a quorum is left when as many fail a
 
 const states: MemberState[] = ['online', 'joining', 'restoring', 'diverged', 'unreachable']
 
-test('a removal is called by what is left to write with', () => {
+test('a removal is called by what is left to write with', async () => {
   const view = fc
     .integer({ min: 1, max: 7 })
     .chain((voters) =>
       fc.record({ voters: fc.constant(voters), reachableVoters: fc.integer({ min: 1, max: voters }) }),
     )
-  fc.assert(
+  await fc.assert(
     fc.property(view, fc.constantFrom(...states), (size, state) => {
       const { before, after, risk } = removalOf(size, { state })
       expect(before.voters - after.voters).toBe(isVoter({ state }) ? 1 : 0)

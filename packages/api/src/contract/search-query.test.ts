@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { filterText, parseSearchQuery, queryTokens, type SearchQuery } from './search-query.ts'
 

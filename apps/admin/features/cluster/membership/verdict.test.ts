@@ -1,5 +1,5 @@
 import type { ClusterMember } from '@holdfast/api/contract/cluster'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { cluster, member } from './cluster-fixture.ts'
 import { joinStep } from './join/join-steps.ts'
@@ -109,10 +109,10 @@ describe('the address of a new node', () => {
     expect(placeSchema.parse('fd00::2')).toEqual({ address: 'fd00::2', port: 7443 })
   })
 
-  it('is refused with a word when it is none, whatever it is', () => {
+  it('is refused with a word when it is none, whatever it is', async () => {
     for (const text of ['', 'a b', '10.0.0.2:99999', '[fd00::2', 'x'.repeat(300)])
       expect(placeSchema.safeParse(text).error?.issues[0]?.message).toMatch(/^Enter an address such as/)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ maxLength: 60 }), (text) => {
         expect(placeSchema.safeParse(text).error?.issues.length ?? 1).toBe(1)
       }),

@@ -1,5 +1,5 @@
 import { type SettingValue, settingText } from '@holdfast/api/contract/node-config'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { groupSettings, valueText, withLabels } from './labelled-settings.ts'
 import { draftOf, draftSchema } from './setting-draft.ts'
@@ -27,10 +27,10 @@ function savedUnchanged(key: string, value: SettingValue) {
   return draftSchema(shown).parse(draftOf(shown))
 }
 
-test('every number in range survives the conversion to its displayed unit', () => {
+test('every number in range survives the conversion to its displayed unit', async () => {
   for (const [key, { number }] of Object.entries(settingLabels))
     if (number !== undefined)
-      fc.assert(
+      await fc.assert(
         fc.property(fc.integer(number), (value) => {
           expect(savedUnchanged(key, value)).toBe(String(value))
         }),

@@ -1,5 +1,5 @@
 import type { LiveSample } from '@holdfast/api/contract/overview'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { freshnessOf, mergeSamples } from './use-overview.ts'
 
@@ -24,9 +24,9 @@ test('cached samples do not count as silence until the node has had time to resp
   expect(freshnessOf(0, 25_000, 31_000)).toEqual({ isResuming: false, isStale: true })
 })
 
-test('history and live samples become one line, in order, without doubles, bounded', () => {
+test('history and live samples become one line, in order, without doubles, bounded', async () => {
   const times = fc.array(fc.integer({ min: 0, max: 1000 }), { maxLength: 500 })
-  fc.assert(
+  await fc.assert(
     fc.property(times, times, (history, live) => {
       const merged = mergeSamples(history.map(sample), live.map(sample)).map((each) => each.at)
       const expected = [...new Set([...history, ...live])].sort((left, right) => left - right).slice(-300)

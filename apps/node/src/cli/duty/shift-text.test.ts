@@ -1,7 +1,7 @@
 import { type DutyShift, dutyShift, weekdays } from '@holdfast/api/contract/duty'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
 import { InvalidArgumentError } from 'commander'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { formatShift, parseShift } from './shift-text.ts'
 
@@ -20,13 +20,13 @@ const shifts: fc.Arbitrary<DutyShift> = fc.record(
   { requiredKeys: ['days', 'from', 'to', 'people'] },
 )
 
-test('a printed shift parses to the same shift', () => {
-  fc.assert(fc.property(shifts, (shift) => void expect(parseShift(formatShift(shift))).toEqual(shift)))
+test('a printed shift parses to the same shift', async () => {
+  await fc.assert(fc.property(shifts, (shift) => void expect(parseShift(formatShift(shift))).toEqual(shift)))
 })
 
-test('a mistyped shift is either valid for the API or a usage error', () => {
+test('a mistyped shift is either valid for the API or a usage error', async () => {
   const typos = fc.string({ unit: fc.constantFrom(...' ,-:@09dw\né'), maxLength: 3 })
-  fc.assert(
+  await fc.assert(
     fc.property(shifts.map(formatShift), fc.nat(70), fc.nat(3), typos, (text, at, removed, typo) => {
       try {
         dutyShift.parse(parseShift(text.slice(0, at) + typo + text.slice(at + removed)))

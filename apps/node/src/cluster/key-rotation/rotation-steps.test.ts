@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../test/effort.ts'
 import { TestMachine } from '../../state/machine-fixture.ts'
@@ -218,8 +218,8 @@ const happening = fc.tuple(
   fc.nat({ max: 4 }),
 )
 
-test('the authority is replaced through crashes at any point and changes of leader, and no two nodes lose each other', () => {
-  fc.assert(
+test('the authority is replaced through crashes at any point and changes of leader, and no two nodes lose each other', async () => {
+  await fc.assert(
     fc.property(
       fc.constantFrom(3, 5),
       fc.array(happening, { minLength: 80, maxLength: 160 }),

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, expect, test } from 'vitest'
 import { createKeyPair } from '../../trust/ca.ts'
 import { type CourierHeader, courierKey, openCourier, writeCourier } from './courier-file.ts'
@@ -48,7 +48,7 @@ test('a file with another character, another order or no end is refused', async 
   await expect(read('')).rejects.toThrow('not a file from holdfast courier export')
   const begin = (lines[0]?.length ?? 0) + 1
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: begin, max: text.length - 2 }), async (at) => {
+    fc.property(fc.integer({ min: begin, max: text.length - 2 }), async (at) => {
       fc.pre(text[at] !== '\n' && text[at + 1] !== '\n')
       const digit = text[at] === 'A' ? 'B' : 'A'
       await expect(read(text.slice(0, at) + digit + text.slice(at + 1))).rejects.toThrow('was modified')

@@ -1,7 +1,7 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryFolder } from '@holdfast/db/folder-fixture'
-import { API } from 'typescript/unstable/sync'
+import { API } from 'typescript/sync'
 import { expect, onTestFinished, test } from 'vitest'
 import { repoRoot } from '../../../test/source-files.ts'
 import { columnsOf, replicatedKinds } from './replicated-tables.ts'
@@ -50,7 +50,7 @@ test('a column or table that is neither replicated nor excluded does not compile
   const compiler = new API({ cwd: folder.path })
   onTestFinished(() => compiler.close())
   // The tsc command would also check every imported file.
-  const { program } = compiler.updateSnapshot({ openProjects: [config] }).getProject(config)!
+  const { program } = compiler.createSnapshot({ openProjects: [config] }).getConfiguredProject(config)!
   const error = program.getSemanticDiagnostics(project.files[0])[0]?.text ?? ''
   expect(error.match(/"[\w.]+"/g)?.toSorted(), error).toEqual([
     '"message.extra"',

@@ -3,7 +3,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import Database from 'better-sqlite3'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../test/effort.ts'
 import { systemClock } from '../../platform/clock.ts'
@@ -302,7 +302,7 @@ test.each([
   const orderOf = ({ channelNo, personNo }: Operation) => `${channelNo} ${hasQuota && personNo}`
   const steps = fc.array(fc.tuple(step, fc.boolean()), { maxLength: 150, size: 'max' })
   await fc.assert(
-    fc.asyncProperty(steps, async (all) => {
+    fc.property(steps, async (all) => {
       const site = new Site()
       site.isBounded = hasQuota
       for (const [[name, ...args], endsTurn] of all) {

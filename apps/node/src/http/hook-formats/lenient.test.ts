@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../test/effort.ts'
 import { hookMessage } from './message.ts'
@@ -96,7 +96,7 @@ test('no field refuses a message or hides another field', async () => {
     fc.constantFrom('10m', '1', '0', 'ok', 'low', '', '{}'),
     fc.jsonValue({ maxDepth: 1 }),
   )
-  const property = fc.asyncProperty(fc.dictionary(name, value), async (options) => {
+  const property = fc.property(fc.dictionary(name, value), async (options) => {
     const fields = { text: 'a', ...options, zone: '-4711' }
     const pairs = Object.entries(fields).map(([key, each]): [string, string] => [
       key,

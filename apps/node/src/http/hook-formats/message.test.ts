@@ -1,6 +1,6 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { cases } from '../../../test/effort.ts'
 import { hookMessage } from './message.ts'
@@ -295,7 +295,7 @@ test('any JSON gives a message or a refusal', async () => {
       fc.dictionary(key, tie('value')),
     ),
   }))
-  const property = fc.asyncProperty(value, async (body) => {
+  const property = fc.property(value, async (body) => {
     await json(body).catch((error: unknown) => expect(error).toBeInstanceOf(HoldfastError))
   })
   await fc.assert(property, { numRuns: cases(300) })

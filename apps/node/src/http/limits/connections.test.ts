@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { httpBounds } from './bounds.ts'
 import { Connections } from './connections.ts'
@@ -62,9 +62,9 @@ test('zero means no share', () => {
   for (let i = 0; i < 50; i++) expect(take(connections, '10.0.0.1').destroyed).toBe(false)
 })
 
-test('the count is right after any order of coming and going', () => {
+test('the count is right after any order of coming and going', async () => {
   const step = fc.record({ come: fc.boolean(), at: fc.nat(20), address: fc.constantFrom('a', 'b', '::1') })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 100 }), (steps) => {
       const connections = new Connections(1000, 3, always)
       let open: FakeSocket[] = []

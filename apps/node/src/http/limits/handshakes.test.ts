@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { httpBounds } from './bounds.ts'
 import { Handshakes } from './handshakes.ts'
@@ -176,7 +176,7 @@ test('whatever ends when, every connection that stays has its turn', async () =>
     gone: fc.boolean(),
   })
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 60 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 60 }), async (steps) => {
       const { begun, add, end } = start()
       const all: FakeSocket[] = []
       for (const { address, end: which, gone } of steps) {

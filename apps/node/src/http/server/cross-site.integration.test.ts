@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { browser, startHttp, testToken } from '../http-fixture.ts'
 import { provenance } from '../request.ts'
@@ -167,9 +167,9 @@ test('an ended session is told apart from none', async () => {
   expect(server.seen.credentials).toHaveLength(calls)
 })
 
-test('no origin but the very own counts as own', () => {
+test('no origin but the very own counts as own', async () => {
   const judge = (headers: Record<string, string>) => provenance({ headers } as unknown as IncomingMessage)
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(
         fc.string(),

@@ -1,7 +1,7 @@
-import type { Server, Socket } from 'node:net'
+import type { Socket } from 'node:net'
 
 /** What Node keeps on a socket that speaks HTTP. It is not documented; a test fails when it goes. */
-type Parsed = Socket & { parser?: { onIncoming: () => number } | null; server?: Server }
+type Parsed = Socket & { parser?: { onIncoming: () => number } | null }
 
 /** Tells llhttp that what follows a request's headers is no HTTP. */
 const stopParsing = () => 2

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import type { Socket } from 'node:net'
 import { PassThrough } from 'node:stream'
 import { setImmediate as turn } from 'node:timers/promises'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { seedOr } from '../../../test/seed.ts'
 import { clientAddress, Proxies } from './client-address.ts'
@@ -49,7 +49,7 @@ const version2 = (address: string) =>
 test('a header of either version gives its address and the following bytes, however it is split', async () => {
   const address = fc.ipV4().filter((each) => !each.startsWith('127.'))
   await fc.assert(
-    fc.asyncProperty(address, fc.constantFrom(version1, version2), cuts, async (client, header, at) => {
+    fc.property(address, fc.constantFrom(version1, version2), cuts, async (client, header, at) => {
       expect(await outcome(Buffer.concat([header(client), hello]), at)).toEqual({
         address: client,
         rest: hello,
@@ -78,7 +78,7 @@ test('damaged headers never throw, and every split gives the same outcome', asyn
     version2('10.1.2.3'),
   )
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       start,
       fc.nat(60),
       fc.uint8Array({ maxLength: 130, size: 'max' }),

@@ -1,13 +1,13 @@
 import { zstdCompressSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { batchTextBytes, decodeEntry, encodeEntry } from './batch-codec.ts'
 
 const batchOf = (body: string, count: number) =>
   `{"o":"n","n":1,"e":1,"at":1,"c":[${Array.from({ length: count }, () => JSON.stringify(body)).join(',')}]}`
 
-test('what is read is what was written, whatever its length and letters', () => {
-  fc.assert(
+test('what is read is what was written, whatever its length and letters', async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: 'grapheme', maxLength: 200 }),
       fc.integer({ max: 40, min: 0 }),

@@ -1,6 +1,6 @@
 /** Commands on their way into a log that answers late, twice, wrongly or not at all. */
 import { limits } from '@holdfast/api/contract/limits'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { systemClock } from '../../platform/clock.ts'
 import { createLogger } from '../../platform/logger.ts'
@@ -75,7 +75,7 @@ const step = fc.oneof(
 
 test('a command is settled once, by what its batch came to, and never because it was written', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 80 }), fc.boolean(), async (steps, stopped) => {
+    fc.property(fc.array(step, { maxLength: 80 }), fc.boolean(), async (steps, stopped) => {
       const log = new SimulatedLog()
       const client = { put: (_: string, value: Buffer) => log.put(value) } as unknown as EtcdClient
       const logger = createLogger({ level: 'fatal' })

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { commitWholeLog } from './commit-whole-log.ts'
 import { walFolder } from './etcd-process.ts'
@@ -152,7 +152,7 @@ test('a log that is read while it grows is the same as one that is read at once'
     { weight: 1, arbitrary: fc.constant('snapshot' as const) },
   )
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.tuple(draft, fc.boolean()), { maxLength: 40 }), async (steps) => {
+    fc.property(fc.array(fc.tuple(draft, fc.boolean()), { maxLength: 40 }), async (steps) => {
       rmSync(walFolder(folder), { recursive: true })
       mkdirSync(walFolder(folder))
       const reader = new RaftLogReader(folder)

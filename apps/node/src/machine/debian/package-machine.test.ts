@@ -238,7 +238,7 @@ test.each([
 test('a power cut before any step, and another one while that is settled, leave one whole version with its databases', async () => {
   let confirmed = 0
   await fc.assert(
-    fc.asyncProperty(fc.nat(22), fc.nat(8), fc.boolean(), async (cutAfter, cutAgain, healthy) => {
+    fc.property(fc.nat(22), fc.nat(8), fc.boolean(), async (cutAfter, cutAgain, healthy) => {
       rmSync(home, { recursive: true, force: true })
       machine = new Machine(home)
       machine.cutAfter = cutAfter

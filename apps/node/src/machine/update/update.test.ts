@@ -215,7 +215,7 @@ test('nothing is installed while the node does not serve, or while another updat
 
 test('a power cut before any step leaves one whole version with its own databases', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.nat({ max: 11 }), fc.boolean(), async (cutAfter, healthy) => {
+    fc.property(fc.nat({ max: 11 }), fc.boolean(), async (cutAfter, healthy) => {
       rmSync(home, { recursive: true, force: true })
       machine = new Machine(home, workshop.path('vendor-ca.pem'))
       machine.cutAfter = cutAfter
@@ -255,7 +255,7 @@ const interruption = fc.oneof(
 
 test('however starts are cut off, one version stays with its own databases, and none on trial meets a client', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.boolean(),
       fc.array(interruption, { maxLength: 6 }),
       async (newIsHealthy, interruptions) => {

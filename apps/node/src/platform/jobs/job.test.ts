@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
 import { Job, type JobSpec } from './job.ts'
 import { startJobs } from './jobs-fixture.ts'
@@ -113,7 +113,7 @@ test('wake gathers requests and keeps the backoff; retry skips it', async () => 
 test('in any history, runs never overlap, no request is lost, and none begins after the stop', async () => {
   const action = fc.constantFrom('wake', 'retry', 'runNow', 'succeed', 'fail', 1, 5000, 200_000)
   await fc.assert(
-    fc.asyncProperty(fc.array(action, { maxLength: 30 }), async (actions) => {
+    fc.property(fc.array(action, { maxLength: 30 }), async (actions) => {
       const { clock, world, runs, job, stop, alerts } = setUp({ everyMs: 86_400_000 })
       const open: PromiseWithResolvers<void>[] = []
       let runsAtRequest = -1

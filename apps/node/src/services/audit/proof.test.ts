@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { readCheckpoint } from '../../state/audit/checkpoint.ts'
 import { consistencyRanges, inclusionRanges, verifyConsistency } from '../../state/audit/merkle.ts'
@@ -50,9 +50,9 @@ describe('a proof', () => {
     }
   })
 
-  it('holds for no other event, number, path or checkpoint', () => {
+  it('holds for no other event, number, path or checkpoint', async () => {
     const any = fc.nat({ max: proofs.length - 1 }).map((at) => proofs[at] ?? fail())
-    fc.assert(
+    await fc.assert(
       fc.property(any, any, fc.constantFrom('seq', 'event', 'path', 'checkpoint'), (proof, other, field) => {
         const mixed = { ...proof, [field]: other[field as 'seq'] }
         fc.pre(JSON.stringify(mixed) !== JSON.stringify(proof))

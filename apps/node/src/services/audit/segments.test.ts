@@ -13,7 +13,7 @@ import {
 } from 'node:fs/promises'
 import { join } from 'node:path'
 import { inEnglish } from '@holdfast/api/contract/node-text'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   type AuditRow,
@@ -96,7 +96,7 @@ describe('the files', () => {
   it('are the same however the events came: appended one by one, in batches, or read from the database', async () => {
     const expected = await expectedFiles()
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.nat({ max: 5 }), { maxLength: 12 }), async (batches) => {
+      fc.property(fc.array(fc.nat({ max: 5 }), { maxLength: 12 }), async (batches) => {
         await using folder = await testFolder()
         const committed: AuditRow[] = []
         const segments = segmentsOf(folder, committed)
@@ -178,7 +178,7 @@ describe('after a crash', () => {
     const expected = await expectedFiles()
     const total = Object.values(expected).reduce((sum, text) => sum + Buffer.byteLength(text), 0)
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.nat({ max: total }), { minLength: 1, maxLength: 4 }), async (budgets) => {
+      fc.property(fc.array(fc.nat({ max: total }), { minLength: 1, maxLength: 4 }), async (budgets) => {
         await using folder = await testFolder()
         for (const budget of budgets) {
           const disk = { left: budget }

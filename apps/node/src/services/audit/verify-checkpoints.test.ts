@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises'
 import { openDatabase } from '@holdfast/db'
 import type Database from 'better-sqlite3'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { AuditRow } from '../../data/audit-files/segment-format.ts'
 import {
@@ -156,20 +156,15 @@ describe('a history rewritten in rows, files and chain', () => {
 
   it('is found by a checkpoint that was kept elsewhere, whatever was done, and however it was covered', async () => {
     await fc.assert(
-      fc.asyncProperty(
-        fc.integer({ min: 1, max: size }),
-        anyRewriting,
-        anyCover,
-        async (fromSeq, how, cover) => {
-          await using folder = await tampered((db) => {
-            rewriteHistory(db, fromSeq, (event) => rewritings[how](event, fromSeq))
-            covers[cover](db, fromSeq)
-          })
-          const { ok, faults } = await verify(folder, kept)
-          expect(ok).toBe(false)
-          expect(faults.join('\n')).toContain(`the given checkpoint of ${size} events`)
-        },
-      ),
+      fc.property(fc.integer({ min: 1, max: size }), anyRewriting, anyCover, async (fromSeq, how, cover) => {
+        await using folder = await tampered((db) => {
+          rewriteHistory(db, fromSeq, (event) => rewritings[how](event, fromSeq))
+          covers[cover](db, fromSeq)
+        })
+        const { ok, faults } = await verify(folder, kept)
+        expect(ok).toBe(false)
+        expect(faults.join('\n')).toContain(`the given checkpoint of ${size} events`)
+      }),
       { numRuns: 40 },
     )
   })
@@ -196,7 +191,7 @@ describe('a history rewritten in rows, files and chain', () => {
       .all() as number[]
     const rewritten = fc.constantFrom<Rewriting>('changed', 'removed', 'changed all')
     await fc.assert(
-      fc.asyncProperty(fc.integer({ min: 1, max: size - 1 }), rewritten, async (fromSeq, how) => {
+      fc.property(fc.integer({ min: 1, max: size - 1 }), rewritten, async (fromSeq, how) => {
         await using folder = await tampered((db) =>
           rewriteHistory(db, fromSeq, (event) => rewritings[how](event, fromSeq)),
         )

@@ -1,6 +1,6 @@
 import { openDatabase } from '@holdfast/db'
 import type Database from 'better-sqlite3'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { AuditRow } from '../../data/audit-files/segment-format.ts'
 import { aheadMs } from '../../state/agreed-time.ts'
@@ -86,8 +86,8 @@ const lives = fc.array(
   { maxLength: 12 },
 )
 
-it('never alarms about nodes that end at any moment, as long as not two lives in a row end before their first checkpoint', () => {
-  fc.assert(
+it('never alarms about nodes that end at any moment, as long as not two lives in a row end before their first checkpoint', async () => {
+  await fc.assert(
     fc.property(lives, (given) => {
       const missing = new MissingCheckpoints()
       const told: (string | null)[] = []

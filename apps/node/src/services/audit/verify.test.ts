@@ -12,7 +12,7 @@ import {
 } from 'node:fs/promises'
 import { join } from 'node:path'
 import { openDatabase } from '@holdfast/db'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { cases } from '../../../test/effort.ts'
 import { encodeHeader, encodeLine, segmentName } from '../../data/audit-files/segment-format.ts'
@@ -93,7 +93,7 @@ describe('any change of the files is found', () => {
 
   it('one changed byte, wherever it is; the fault names file, line and byte', async () => {
     await fc.assert(
-      fc.asyncProperty(anyPlace(), fc.integer({ min: 1, max: 255 }), async (place, difference) => {
+      fc.property(anyPlace(), fc.integer({ min: 1, max: 255 }), async (place, difference) => {
         const { name, content, byte } = locate(place)
         const changed = Buffer.from(content)
         changed[byte] = (content[byte] ?? 0) ^ difference
@@ -109,7 +109,7 @@ describe('any change of the files is found', () => {
 
   it('one removed or one inserted byte', async () => {
     await fc.assert(
-      fc.asyncProperty(anyPlace(), fc.option(fc.nat({ max: 255 })), async (place, inserted) => {
+      fc.property(anyPlace(), fc.option(fc.nat({ max: 255 })), async (place, inserted) => {
         const { name, content, byte } = locate(place)
         const middle = inserted === null ? Buffer.alloc(0) : Buffer.from([inserted, content[byte] ?? 0])
         const changed = Buffer.concat([content.subarray(0, byte), middle, content.subarray(byte + 1)])
@@ -123,7 +123,7 @@ describe('any change of the files is found', () => {
     const lines = () =>
       fc.tuple(fc.nat(), fc.nat(), fc.nat(), fc.nat(), fc.constantFrom('swap', 'remove', 'double', 'move'))
     await fc.assert(
-      fc.asyncProperty(lines(), async ([file, line, otherFile, otherLine, kind]) => {
+      fc.property(lines(), async ([file, line, otherFile, otherLine, kind]) => {
         const all = names.map((name, index) => ({ name, lines: linesOf(fileAt(index).content) }))
         const from = all[file % all.length]
         const to = all[otherFile % all.length]

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
 import { anna, any, ben, facility, minute, olga, rollCall } from '../../../test/alarm-machine.ts'
 import { cases } from '../../../test/effort.ts'
@@ -127,7 +127,7 @@ test('the list of missing people stops ringing once everyone has answered, even 
   expect([alarm(sent).closed, alarm(copy).closed.reason]).toEqual([null, 'acknowledged'])
 })
 
-test("a site's queue predicts the state machine", () => {
+test("a site's queue predicts the state machine", async () => {
   const step = fc.record({
     t: fc.constantFrom('send', 'send', 'clear', 'edit', 'answer', 'answer', 'escalate'),
     body: fc.constantFrom('a', 'b'),
@@ -176,7 +176,7 @@ test("a site's queue predicts the state machine", () => {
     for (const id of queue.alarms.keys())
       expect(comparable(queue, id)).toEqual(comparable(core.overlay(), id))
   })
-  fc.assert(property, { seed: seedOr(7), numRuns: cases(25) })
+  await fc.assert(property, { seed: seedOr(7), numRuns: cases(25) })
 })
 
 test.each([

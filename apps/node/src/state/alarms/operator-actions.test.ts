@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { anna, any, ben, facility, minute, olga, rollCall } from '../../../test/alarm-machine.ts'
 import { cases } from '../../../test/effort.ts'
@@ -190,7 +190,7 @@ test('a roll call that asks everyone again has a new deadline, unless a flapping
   expect(new Set([alarm(first).id, second, fire()]).size).toBe(3)
 })
 
-test('the node accepts every offered action, and a site’s queue gives the same alarm', () => {
+test('the node accepts every offered action, and a site’s queue gives the same alarm', async () => {
   const frames = {
     acknowledge: { t: 'acknowledge' },
     help: { t: 'acknowledge', answer: 'help' },
@@ -208,7 +208,7 @@ test('the node accepts every offered action, and a site’s queue gives the same
   })
   const { send, perform, alarm, offers, overlay, rows } = site()
   let count = 0
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(any, rollCall), fc.boolean(), steps, (ack, hasKey, all) => {
       const sent = send(`Fault ${++count}`, { ack, alarmKey: hasKey ? `k${count}` : undefined })
       const { id } = alarm(sent)

@@ -1,5 +1,5 @@
 import { timelineLimits } from '@holdfast/api/contract/alarm-timeline'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { anna, ben, facility, olga } from '../../../test/alarm-machine.ts'
 import { cases } from '../../../test/effort.ts'
@@ -13,9 +13,9 @@ const sent = (alarm: string, detail: object, ...spans: Span[]): TimelineRecord =
   detail: { node: 'node1', ...detail },
 })
 
-test('merging keeps every count and the first and last time, ignores a retry, and limits the spans', () => {
+test('merging keeps every count and the first and last time, ignores a retry, and limits the spans', async () => {
   const rounds = fc.array(fc.uniqueArray(fc.integer({ min: 1, max: 5 }), { minLength: 1 }), { maxLength: 60 })
-  fc.assert(
+  await fc.assert(
     fc.property(rounds, fc.boolean(), (people, isRepeat) => {
       const record = sent('a', isRepeat ? { reason: 'repeat' } : {})
       for (const [at, rung] of people.entries())

@@ -1,5 +1,5 @@
 import { prepared } from '@holdfast/db'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { commandTypes } from '../commands.ts'
 import { idOf, owner, type TestMachine } from '../machine-fixture.ts'
@@ -202,9 +202,9 @@ class Account implements Disposable {
   }
 }
 
-test('regression: whatever who set the password does in the account, they have no way in when its past opens', () => {
+test('regression: whatever who set the password does in the account, they have no way in when its past opens', async () => {
   const step = fc.tuple(fc.constantFrom<Hand>('anna', 'ben'), fc.constantFrom(...steps), fc.boolean())
-  fc.assert(
+  await fc.assert(
     fc.property(fc.boolean(), fc.array(step, { minLength: 20, maxLength: 60 }), (hasFactor, all) => {
       using account = new Account({ hasFactor })
       for (const [hand, each, atLaptop] of all) {
@@ -215,7 +215,7 @@ test('regression: whatever who set the password does in the account, they have n
   )
 })
 
-test('regression: a device that somebody enrolled before the account was hers never lets them in with the past open', () => {
+test('regression: a device that somebody enrolled before the account was hers never lets them in with the past open', async () => {
   const handOver: [Hand, Step][] = [
     ['anna', 'signIn'],
     ['anna', 'choose'],
@@ -229,7 +229,7 @@ test('regression: a device that somebody enrolled before the account was hers ne
     fc.array(fc.tuple(fc.constantFrom(...hands), fc.constantFrom(...of)), { maxLength: 8, size: 'max' })
   const before = some(['ben'], 'signIn', 'choose', 'enrol', 'reset')
   const after = some(['anna', 'ben'], 'signIn', 'choose', 'enrol', 'confirm', 'reset', 'setClockBack')
-  fc.assert(
+  await fc.assert(
     fc.property(before, after, (first, later) => {
       using account = new Account({ isNew: true })
       const enters: [Hand, Step][] = [

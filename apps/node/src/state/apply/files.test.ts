@@ -1,5 +1,5 @@
 import type { FileView } from '@holdfast/api/contract/files'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { sensibleCommand } from '../command-fixture.ts'
 import { commandTypes } from '../commands.ts'
@@ -262,8 +262,8 @@ test('an upload that is not sent is forgotten, not before a day has passed', () 
   expect(count).toEqual({ value: 1 })
 })
 
-test('files are those that messages carry or that wait to be sent, whatever happens', () => {
-  fc.assert(
+test('files are those that messages carry or that wait to be sent, whatever happens', async () => {
+  await fc.assert(
     fc.property(fc.array(sensibleCommand, { minLength: 60, maxLength: 120 }), (commands) => {
       using machine = populated()
       for (const n of [1, 2, 3]) machine.control('file.add', { ...plan, id: idOf('f', n) }, anna)

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   type AuditEventFields,
@@ -46,8 +46,8 @@ describe('event text', () => {
     )
   })
 
-  it('is one line that reads back to itself, for any content', () => {
-    fc.assert(
+  it('is one line that reads back to itself, for any content', async () => {
+    await fc.assert(
       fc.property(anyEvent, (fields) => {
         const text = encodeEvent(fields)
         expect(text).not.toMatch(/[\r\n]/)

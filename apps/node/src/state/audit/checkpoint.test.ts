@@ -1,5 +1,5 @@
 import { chmodSync, readFileSync, statSync, writeFileSync } from 'node:fs'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { auditKeyFile, openAuditKey } from '../../services/audit/audit-key.ts'
 import { testFolder } from '../../services/audit/log-fixture.ts'
@@ -51,9 +51,9 @@ describe('a checkpoint', () => {
     ])
   })
 
-  it('is not believed with one byte changed, whichever it is', () => {
+  it('is not believed with one byte changed, whichever it is', async () => {
     const bytes = Buffer.from(cosigned)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat({ max: bytes.length - 1 }), fc.integer({ min: 1, max: 255 }), (at, flip) => {
         const changed = Buffer.from(bytes)
         changed[at] = (bytes[at] ?? 0) ^ flip
@@ -125,8 +125,8 @@ describe('a checkpoint', () => {
       expect(() => readCheckpoint(note), JSON.stringify(note)).toThrow(SyntaxError)
   })
 
-  it('is read or refused, whatever it is given', () => {
-    fc.assert(
+  it('is read or refused, whatever it is given', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 300 }), (text) => {
         for (const note of [text, `${text}\n\n${text}\n`, cosigned.replace('audit', text)])
           try {

@@ -1,5 +1,5 @@
 /** Commands about checkpoints of the audit log, for property tests. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { signedCheckpoints } from './signer-fixture.ts'
 
 const checkpoints = signedCheckpoints('n_1', [1, 2, 3, 5, 8])

@@ -1,5 +1,5 @@
 /** Payloads of the audit forwarding commands, for property tests. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 const version = fc.nat({ max: 2 })
 

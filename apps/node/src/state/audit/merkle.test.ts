@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   consistencyRanges,
@@ -55,8 +55,8 @@ function rootsOf(ranges: readonly LeafRange[], leaves: readonly string[]): Buffe
 }
 
 describe('the frontier', () => {
-  it('has the root of RFC 6962 after each leaf', () => {
-    fc.assert(
+  it('has the root of RFC 6962 after each leaf', async () => {
+    await fc.assert(
       fc.property(anyLeaves, (leaves) => {
         const frontier = new Frontier()
         expect(frontier.root()).toEqual(emptyRoot)
@@ -89,8 +89,8 @@ describe('the frontier', () => {
     expect(roots[7]).toBe('5dc9da79a70659a9ad559cb701ded9a2ab9d823aad2f4960cfe370eff4604328')
   })
 
-  it('goes on where it was written down, and its copy goes its own way', () => {
-    fc.assert(
+  it('goes on where it was written down, and its copy goes its own way', async () => {
+    await fc.assert(
       fc.property(anyLeaves, anyLeaves, (before, after) => {
         const frontier = frontierOf(before)
         const read = Frontier.parse(frontier.serialize())
@@ -103,7 +103,7 @@ describe('the frontier', () => {
     )
   })
 
-  it('refuses texts that it did not write', () => {
+  it('refuses texts that it did not write', async () => {
     const good = frontierOf(['a', 'b', 'c']).serialize()
     for (const bad of [
       '',
@@ -116,7 +116,7 @@ describe('the frontier', () => {
       ` ${good}`,
     ])
       expect(() => Frontier.parse(bad)).toThrow(SyntaxError)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string(), (text) => {
         fc.pre(text !== '0')
         expect(() => Frontier.parse(text)).toThrow(SyntaxError)
@@ -130,8 +130,8 @@ const indexed = anyLeaves.chain((leaves) =>
 )
 
 describe('inclusion', () => {
-  it('is proved by the path of RFC 6962, and the proof verifies', () => {
-    fc.assert(
+  it('is proved by the path of RFC 6962, and the proof verifies', async () => {
+    await fc.assert(
       fc.property(indexed, ({ leaves, index }) => {
         const size = leaves.length
         const proof = rootsOf(inclusionRanges(index, size), leaves)
@@ -142,8 +142,8 @@ describe('inclusion', () => {
     )
   })
 
-  it('is not proved by anything else', () => {
-    fc.assert(
+  it('is not proved by anything else', async () => {
+    await fc.assert(
       fc.property(indexed, fc.nat(), fc.nat({ max: 255 }), ({ leaves, index }, place, flip) => {
         const size = leaves.length
         const proof = naive.path(index, leaves)
@@ -178,8 +178,8 @@ const pairs = anyLeaves.chain((leaves) =>
 )
 
 describe('consistency', () => {
-  it('is proved by the subproof of RFC 6962, and the proof verifies', () => {
-    fc.assert(
+  it('is proved by the subproof of RFC 6962, and the proof verifies', async () => {
+    await fc.assert(
       fc.property(pairs, ({ leaves, from }) => {
         const to = leaves.length
         const proof = rootsOf(consistencyRanges(from, to), leaves)
@@ -190,8 +190,8 @@ describe('consistency', () => {
     )
   })
 
-  it('of a history that was rewritten cannot be proved, whatever proof the rewriter takes', () => {
-    fc.assert(
+  it('of a history that was rewritten cannot be proved, whatever proof the rewriter takes', async () => {
+    await fc.assert(
       fc.property(
         pairs.filter(({ from }) => from > 0),
         fc.nat(),

@@ -1,5 +1,5 @@
 /** Payloads of the identity commands, for property tests. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { line, pick } from '../value-fixture.ts'
 
 const personId = pick('p', 6)

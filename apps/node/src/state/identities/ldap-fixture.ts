@@ -1,6 +1,6 @@
 /** Payloads of the commands for the directory connection, for property tests. */
 import { ldapConfig, ldapPresets } from '@holdfast/api/contract/ldap'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 export const sampleLdapConfig = ldapConfig.parse({
   kind: 'openldap',

@@ -1,5 +1,5 @@
 /** Payloads of the directory sync's commands, for property tests. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 const few = fc.nat({ max: 2 })
 

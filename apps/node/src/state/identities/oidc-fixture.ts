@@ -1,6 +1,6 @@
 /** Payloads of the single sign-on commands, for property tests. */
 import { oidcConfig } from '@holdfast/api/contract/oidc'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 export const oidcPayloads = {
   'oidc.set': fc.record({

@@ -1,5 +1,5 @@
 /** Payloads of the import commands, for property tests. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { channelId, channels, hash, line, pick } from '../value-fixture.ts'
 
 const importId = fc.constant('n_1.i_1')

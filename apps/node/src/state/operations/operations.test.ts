@@ -3,7 +3,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import { operationNames, operationRules, operationSchemas } from '@holdfast/api/contract/operations'
 import { isChange } from '@holdfast/api/contract/protocol'
 import { commonEmoji, emojiOf } from '@holdfast/api/contract/reactions'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { Pages } from '../../reader/pages.ts'
 import { asCommand } from '../command-shape.ts'
@@ -62,7 +62,7 @@ test('every operation survives the log, the outbox and the link with its signatu
   const queued = fc.record({ queued: fc.constant({ from: idOf('p', 2), id: 'q' }) }, { requiredKeys: [] })
   for (const t of operationNames)
     await fc.assert(
-      fc.asyncProperty(fields[t], queued, async (own, target) => {
+      fc.property(fields[t], queued, async (own, target) => {
         const frame = { t, channel, id: 'x', ...own, ...('queued' in operationSchemas[t].shape && target) }
         const text = operationText(operationOf(frame, 1, 2))
         expect(asCommand(JSON.parse(text))).not.toBeNull()

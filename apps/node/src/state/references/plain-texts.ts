@@ -34,9 +34,6 @@ export const withoutPlainFiles = (body: string): string =>
 
 /** A quote ends a line. It begins one, or follows a bullet or "step N): ". */
 export function replacePlainQuote(body: string, before: string, after: string): string {
-  const quote = new RegExp(
-    `(?<=^|\\n|• |step \\d+\\): )${before.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&')}(?=\\n|$)`,
-    'g',
-  )
+  const quote = new RegExp(`(?<=^|\\n|• |step \\d+\\): )${RegExp.escape(before)}(?=\\n|$)`, 'g')
   return body.replace(quote, () => after)
 }

@@ -1,7 +1,7 @@
 import { limits } from '@holdfast/api/contract/limits'
 import { bodyFields, inEnglish, joinTexts, msg, personValue } from '@holdfast/api/contract/node-text'
 import { nodeTextFor } from '@holdfast/api/contract/node-text-schema'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { anna, any, ben, cara, olga, rollCall } from '../../../test/alarm-machine.ts'
 import { dayMs, ward } from '../../../test/escalating-ward.ts'
@@ -265,11 +265,11 @@ test("an undelivered message expires with its channel's retention", () => {
   expect(idsAfter(1.1)).toEqual(['stays'])
 })
 
-test('a shortened text is a valid, marked beginning that still refers to its original', () => {
+test('a shortened text is a valid, marked beginning that still refers to its original', async () => {
   const long = fc
     .tuple(fc.constantFrom('a', 'ä', '語', '😀', '{0}'), fc.integer({ min: 1, max: limits.bodyBytes / 2 }))
     .map(([unit, count]) => unit.repeat(count))
-  fc.assert(
+  await fc.assert(
     fc.property(long, long, (first, second) => {
       const whole = joinTexts([quoteOf('p a', first), msg`Corrected: ${quoteOf('p b', second)}`], '\n')
       const text = fitted(whole)

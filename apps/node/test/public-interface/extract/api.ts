@@ -1,5 +1,5 @@
 /** Procedures, frames, access rules, settings, error codes and limits, from the contract. */
-import type { Type, TypeReference } from 'typescript/unstable/sync'
+import type { Type, TypeReference } from 'typescript/sync'
 import type { ZodType } from 'zod'
 import { type Entry, type Item, item } from '../item.ts'
 import { describeSchema } from './schemas.ts'

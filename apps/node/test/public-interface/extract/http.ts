@@ -7,7 +7,7 @@ import {
   isStringLiteral,
   type Node,
   SyntaxKind,
-} from 'typescript/unstable/ast'
+} from 'typescript/ast'
 import { type Item, item } from '../item.ts'
 import { descendants, type Sources } from './sources.ts'
 

@@ -1,7 +1,7 @@
 /** The exports of the JavaScript SDK, `@holdfast/client`, and of the workspace package `@holdfast/api`. */
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { SymbolFlags, type Symbol as TsSymbol } from 'typescript/unstable/sync'
+import { SymbolFlags, type Symbol as TsSymbol } from 'typescript/sync'
 import { type Entry, type Item, item } from '../item.ts'
 import type { Sources } from './sources.ts'
 import type { Types } from './types.ts'

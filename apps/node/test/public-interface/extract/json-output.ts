@@ -5,8 +5,8 @@ import {
   isIdentifier,
   isPropertyAccessExpression,
   type Node,
-} from 'typescript/unstable/ast'
-import { SymbolFlags } from 'typescript/unstable/sync'
+} from 'typescript/ast'
+import { SymbolFlags } from 'typescript/sync'
 import type { Item } from '../item.ts'
 import { descendants, type Sources } from './sources.ts'
 import type { Types } from './types.ts'

@@ -2,14 +2,8 @@
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Node } from 'typescript/unstable/ast'
-import {
-  API,
-  type Checker,
-  type Program,
-  SymbolFlags,
-  type Symbol as TsSymbol,
-} from 'typescript/unstable/sync'
+import type { Node } from 'typescript/ast'
+import { API, type Checker, type Program, SymbolFlags, type Symbol as TsSymbol } from 'typescript/sync'
 
 const workspaces = { api: 'packages/api/src', node: 'apps/node/src' }
 type Workspace = keyof typeof workspaces
@@ -38,7 +32,7 @@ export class Sources implements Disposable {
         config,
         JSON.stringify({ extends: join(root, 'tsconfig.base.json'), compilerOptions, files }),
       )
-      const project = this.#compiler.updateSnapshot({ openProjects: [config] }).getProject(config)!
+      const project = this.#compiler.createSnapshot({ openProjects: [config] }).getConfiguredProject(config)!
       this.checker = project.checker
       this.program = project.program
     } finally {

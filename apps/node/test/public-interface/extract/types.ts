@@ -8,7 +8,7 @@ import {
   type Type,
   TypeFlags,
   type TypeReference,
-} from 'typescript/unstable/sync'
+} from 'typescript/sync'
 import { type Entry, type Item, item, literal, optional } from '../item.ts'
 import { union } from './union.ts'
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { dutyPlan } from '../../contract/duty.ts'
 import { readPlanTable, writePlanTable } from './table.ts'
@@ -52,7 +52,7 @@ test('a cell has the address that a spreadsheet shows', () => {
   expect(read(',6-14,14-22\nMon,a,b\nTue,c,d').cellOf(1, 0)).toBe('C2')
 })
 
-test('an exported plan is read as it was', () => {
+test('an exported plan is read as it was', async () => {
   const time = fc.constantFrom('00:00', '06:00', '14:30', '23:59')
   const cell = fc.constantFrom('', 'anna', 'anna + bo', 'group:crew-a', 'ärztin', '王伟', 'mo', '1')
   const name = fc.constantFrom('', 'Night', 'Früh; lang', 'A, "B"', '=1+1', 'Watch 1', '8-16')
@@ -60,7 +60,7 @@ test('an exported plan is read as it was', () => {
     const cells = fc.array(cell, { minLength: days, maxLength: days })
     return fc.array(fc.record({ name, from: time, to: time, cells }), { minLength: 1, maxLength: 4 })
   })
-  fc.assert(
+  await fc.assert(
     fc.property(plans, (rows) => {
       fc.pre(rows.some(({ cells }) => cells.some((each) => each !== '')))
       const plan = { startsOn: '2026-12-20', rows }
@@ -70,7 +70,7 @@ test('an exported plan is read as it was', () => {
   )
 })
 
-test('any text gives a valid plan or problems', () => {
+test('any text gives a valid plan or problems', async () => {
   const piece = fc.constantFrom(
     ',',
     ';',
@@ -87,7 +87,7 @@ test('any text gives a valid plan or problems', () => {
     'a',
     ' ',
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 30, size: 'max' }), (pieces) => {
       const { plan, problems } = read(pieces.join(''))
       expect(problems ? problems.length > 0 : dutyPlan.safeParse(plan).success).toBe(true)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { linkParts } from './links.ts'
 
@@ -37,8 +37,8 @@ describe('links', () => {
   test('of other schemes are text', () => {
     expect(links('javascript:alert(1) data:text/html,x file:///etc/passwd')).toEqual([])
   })
-  test('lose nothing of the text', () => {
-    fc.assert(
+  test('lose nothing of the text', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), fc.webUrl(), fc.string(), (a, url, b) => {
         const text = `${a} ${url} ${b}`
         expect(

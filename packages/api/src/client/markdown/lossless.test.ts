@@ -1,5 +1,5 @@
 /** Markdown never removes or changes a sign, digit or word. The expected texts come from the generators, not from the parser. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { messagePlainText, messageTree } from './parse.ts'
 import type { TextNode } from './tree.ts'
@@ -53,9 +53,9 @@ const fragment = fc.oneof(
     .map(([first, text]) => [`\n\`\`\`${first}\n${text}\n\`\`\`\n`, `${first} ${text}`]),
 )
 
-test('technical text stays as typed, beside any formatting', () => {
+test('technical text stays as typed, beside any formatting', async () => {
   const separator = fc.constantFrom(' ', '\n', '\r\n', '\n\n', '\n  ', '\n    ', '\n\t')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fragment, separator), { maxLength: 12 }), (parts) => {
       const body = parts.map(([[typed], after]) => typed + after).join('')
       const expected = words(parts.map(([[, text]]) => text).join(' '))
@@ -65,7 +65,7 @@ test('technical text stays as typed, beside any formatting', () => {
   )
 })
 
-test('any text loses only formatting markers, and no words or numbers merge', () => {
+test('any text loses only formatting markers, and no words or numbers merge', async () => {
   const unit = fc.constantFrom(
     ...'*_~`[]()<>-+#\\&;.,:=!"|/ \n\t0127aZü',
     ...[
@@ -86,7 +86,7 @@ test('any text loses only formatting markers, and no words or numbers merge', ()
   )
   // A marker between 2 letters or digits is part of its word.
   const content = (text: string) => text.match(/[\p{L}\d]+(?:[*_`.,]+[\p{L}\d]+)*|[^\s*_`[\]]/gu)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit, maxLength: 40, size: 'max' }), (body) => {
       for (const output of outputs(body)) expect(content(output)).toEqual(content(body))
     }),

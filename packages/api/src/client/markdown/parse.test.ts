@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { messagePlainText, messageTree } from './parse.ts'
 import { plainText, type TextNode, textParts } from './tree.ts'
@@ -79,7 +79,7 @@ test('a message with too many elements is plain text', () => {
   expect(parse(body)).toEqual([body])
 })
 
-test('every link has a known scheme', () => {
+test('every link has a known scheme', async () => {
   const piece = fc.constantFrom(
     ...['*', '**', '_', '~~', '`', '> ', '- ', '1. ', '\n', '\n\n', '  ', '[', '](http://a.lan)', '](js:a)'],
     ...['\n```\n', '<i>', '\\', ' word '],
@@ -90,7 +90,7 @@ test('every link has a known scheme', () => {
         ? []
         : [...(node.type === 'link' ? [node.href] : []), ...links(node.children)],
     )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 40, size: 'max' }), (pieces) => {
       const body = pieces.join('')
       for (const href of links(parse(body))) expect(href).toBe('http://a.lan/')

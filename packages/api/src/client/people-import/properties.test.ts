@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { needsProof } from '../../contract/results.ts'
 import { readPeopleFile } from '../people-file.ts'
@@ -41,7 +41,7 @@ test('a list reads back exactly with any separator, line ends, quoting, column o
     encode: fc.constantFrom(...encoders),
   })
   await fc.assert(
-    fc.asyncProperty(list, async ({ people, separator, order, titles, top, encode }) => {
+    fc.property(list, async ({ people, separator, order, titles, top, encode }) => {
       const row = (cells: readonly string[], isQuoted: boolean) =>
         order
           .map((at) => cells[at]!)
@@ -65,10 +65,10 @@ test('a list reads back exactly with any separator, line ends, quoting, column o
   )
 })
 
-test('no text crashes the reader, loses a row silently, or grants a staff role without re-authentication', () => {
+test('no text crashes the reader, loses a row silently, or grants a staff role without re-authentication', async () => {
   const words = ['a', 'b', 'Name', 'Vorname', 'role', 'owner', 'sep=', '#TYPE ', "X'6f776e6572'", 'Total']
   const headers = fc.constantFrom('', 'name,role\n', 'role|Login\n', 'Name;Vorname;Rolle;Status\n')
-  fc.assert(
+  await fc.assert(
     fc.property(headers, textOf([...words, ...'",,;|\t\n\n\r \uFEFF'], 25), (header, body) => {
       const csv = header + body
       const { people, refused, skipped, isRejected, firstRows } = readPeopleFile(csv)
@@ -91,7 +91,7 @@ test('any bytes, and any damage to a workbook, give a result or a refusal', asyn
       return bytes
     })
   await fc.assert(
-    fc.asyncProperty(fc.oneof(fc.uint8Array(), damaged), (bytes) =>
+    fc.property(fc.oneof(fc.uint8Array(), damaged), (bytes) =>
       openPeopleSource(bytes).then(
         (source) => void readPeopleFile(source),
         (error) => void expect(error).toBeInstanceOf(UnreadableFileError),

@@ -1,6 +1,6 @@
 import { dateOf, dayOf } from '@holdfast/api/contract/date-text'
 import { weekdays } from '@holdfast/api/contract/duty'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { gridOf } from './rows.ts'
 import { periodsOf } from './schedule.ts'
@@ -54,9 +54,9 @@ const scenes = fc
   }))
 const runs = { seed: 400, numRuns: 400 }
 
-test('weekly shifts keep their periods when they are saved as a grid', () => {
+test('weekly shifts keep their periods when they are saved as a grid', async () => {
   let grids = 0
-  fc.assert(
+  await fc.assert(
     fc.property(scenes, ({ plan, range }) => {
       const expected = periodsOf(plan, ...range)
       const cycle = gridOf(plan, range[0])

@@ -1,6 +1,6 @@
 import { parseTime } from '@holdfast/api/contract/date-text'
 import { weekdays } from '@holdfast/api/contract/duty'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { afterRelease, afterTake, handleOf } from '../../../state/duty/roles.ts'
 import { periodsOf } from './schedule.ts'
@@ -64,7 +64,7 @@ test('the newest override wins, and the older one continues afterwards', () => {
   expect(day('cy')).toEqual(['00:00 an', '08:00 bo', '16:00 an'])
 })
 
-test('adjacent shifts leave no gap at any change of daylight saving time', () => {
+test('adjacent shifts leave no gap at any change of daylight saving time', async () => {
   const changes = fc.constantFrom(
     ['Europe/Berlin', '03-27'],
     ['Europe/Berlin', '10-30'],
@@ -84,7 +84,7 @@ test('adjacent shifts leave no gap at any change of daylight saving time', () =>
     '14:00',
     '23:30',
   )
-  fc.assert(
+  await fc.assert(
     fc.property(
       changes,
       fc.uniqueArray(time, { minLength: 1 }),

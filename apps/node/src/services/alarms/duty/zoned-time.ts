@@ -4,7 +4,6 @@ import { dateOf, dayOf, parseTime, type TimeReading, zoneNamedIn } from '@holdfa
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { joinTexts, msg } from '@holdfast/api/contract/node-text'
 import { parseTimeZone, timeZoneWarning } from '@holdfast/api/contract/time-zone'
-import { Temporal } from 'temporal-polyfill'
 import { lru } from '../../../platform/lru.ts'
 
 export const dayMs = 86_400_000

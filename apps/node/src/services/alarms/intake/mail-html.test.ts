@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { textOfHtml } from './mail-html.ts'
 
@@ -33,7 +33,7 @@ test.each([
   expect(textOfHtml(html)).toBe(text)
 })
 
-test('no digit, sign or word of the visible text is lost', () => {
+test('no digit, sign or word of the visible text is lost', async () => {
   const word = fc.oneof(
     fc.constantFrom('<', '>', '<=', '->', '<19.5%', '>30', '<-5', '&', '±0.5', '"', "'", 'Tür', '火災'),
     fc.stringMatching(/^[A-Za-z0-9.,%+=/-]{1,8}$/),
@@ -50,7 +50,7 @@ test('no digit, sign or word of the visible text is lost', () => {
       )
       .map((html) => ({ html, visible: '' })),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(piece, { maxLength: 40, size: 'max' }), (pieces) => {
       const text = textOfHtml(pieces.map(({ html }) => html).join(''))
       let position = 0

@@ -1,5 +1,5 @@
 import type { SnmpUser } from '@holdfast/api/contract/snmp-users'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../../test/effort.ts'
 import { seedOr } from '../../../../test/seed.ts'
@@ -200,7 +200,7 @@ test('a damaged datagram is posted, dropped or answered, and never crashes the r
   ]
   const damage = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 3 })
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(...samples), damage, async (sample, changes) => {
+    fc.property(fc.constantFrom(...samples), damage, async (sample, changes) => {
       const datagram = Buffer.from(sample)
       for (const [at, byte] of changes) datagram[at % datagram.length] = byte
       const { receive, alarms, drops } = receiving()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cleanText } from './alarm-text.ts'
 import { priorityOf, readSyslog } from './syslog-format.ts'
@@ -57,8 +57,8 @@ test('long runs of header characters do not hang the parser', () => {
       expect(readSyslog(header + filler.repeat(200_000)).severity).toBe(3)
 })
 
-test('whatever comes is one line of text, or nothing, and has a severity', () => {
-  fc.assert(
+test('whatever comes is one line of text, or nothing, and has a severity', async () => {
+  await fc.assert(
     fc.property(
       fc.oneof(
         fc.uint8Array().map((bytes) => Buffer.from(bytes).toString()),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../../test/effort.ts'
 import { seedOr } from '../../../../test/seed.ts'
@@ -100,13 +100,13 @@ const piecesOf = (...pieces: string[]) =>
   fc.array(fc.constantFrom(...pieces), { maxLength: 60, size: 'max' }).map((all) => all.join(''))
 const textPieces = ['<12>', '<', '>', '1', '7 ', ' ', 'a', 'Dec 26 ', '41: ', '1 - ', '\xfc', 'x'.repeat(25)]
 
-test('any split of any bytes gives the same frames, all within the limit', () => {
+test('any split of any bytes gives the same frames, all within the limit', async () => {
   const noise = fc.oneof(
     piecesOf(...textPieces, '\n', '\r', '\0', '12 <11>', '90 <11>', '<11>Dec 26 '),
     piecesOf(...textPieces, '<11>Dec 26 ', '<11>a'),
     fc.uint8Array({ maxLength: 300, size: 'max' }).map((bytes) => Buffer.from(bytes).toString('latin1')),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(noise, sizes, fc.constantFrom(40, 100, 1000), (stream, chunks, limit) => {
       const whole = framesOf(stream, [], limit)
       expect(framesOf(stream, chunks, limit)).toEqual(whole)
@@ -117,12 +117,12 @@ test('any split of any bytes gives the same frames, all within the limit', () =>
   )
 })
 
-test('framed messages arrive whole in any mixture of framings', () => {
+test('framed messages arrive whole in any mixture of framings', async () => {
   const message = fc.tuple(
     piecesOf(...textPieces).map((text) => `<11>${text}`),
     fc.constantFrom('\n', '\r\n', '\0', '\n\0', 'count'),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(message, { maxLength: 6 }), sizes, (messages, chunks) => {
       const stream = messages.map(([text, end]) => (end === 'count' ? counted(text) : text + end)).join('')
       expect(framesOf(stream, chunks)).toEqual(messages.map(([text]) => text))

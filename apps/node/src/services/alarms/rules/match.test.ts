@@ -1,5 +1,5 @@
 import type { SourceRule } from '@holdfast/api/contract/source-rules'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../../test/effort.ts'
 import { Matcher } from './match.ts'
@@ -64,7 +64,7 @@ test("a key from the text keeps to the phrase's line, and leaves out a process I
   expect(report.keyOf(containing('failed', '{before}|{after}'))).toBe('nas pumpd: pump 4|at 10:02')
 })
 
-test('a phrase matches exactly where its words occur in a row, and splits the line there', () => {
+test('a phrase matches exactly where its words occur in a row, and splits the line there', async () => {
   // Each word is part of another one.
   const word = fc.constantFrom('a', 'aa', 'ab', 'ba', '1', '11', 'a1', 'ö', 'öa', 'я', 'яя', '𐐨', '𐐨a')
   const token = fc.record({ word, isUpper: fc.boolean(), gap: fc.constantFrom(' ', '  ', '\t', '\u00a0') })
@@ -84,16 +84,16 @@ test('a phrase matches exactly where its words occur in a row, and splits the li
     expect(report.matches(rule)).toBe(at >= 0)
     expect(report.keyOf(rule)).toBe(at < 0 ? undefined : words.toSpliced(at, sought.length, '|').join(' '))
   })
-  fc.assert(property, { numRuns: cases(2000, 200) })
+  await fc.assert(property, { numRuns: cases(2000, 200) })
 })
 
-test('any phrase is found between any texts', () => {
+test('any phrase is found between any texts', async () => {
   const any = fc.string({ unit: 'binary' })
   const phrase = fc.string({ unit: 'grapheme', minLength: 1 }).filter((each) => each === each.trim())
   const property = fc.property(any, phrase, any, (before, sought, after) =>
     matcher(`${before} ${sought} ${after}`).matches(containing(sought)),
   )
-  fc.assert(property, { numRuns: cases(2000, 200) })
+  await fc.assert(property, { numRuns: cases(2000, 200) })
 })
 
 test('a report about several faults on several lines gets no key of one of them', () => {

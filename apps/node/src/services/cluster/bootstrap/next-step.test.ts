@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { nextStep } from './next-step.ts'
 import { listedNodes } from './own-setup.ts'
@@ -16,14 +16,14 @@ const facts = fc.record({
   newestBackup: fc.constantFrom(null, '/backups/mill.hfbackup'),
 })
 
-test('a facility is created, or left to a person, exactly when nothing suggests that one exists', () => {
+test('a facility is created, or left to a person, exactly when nothing suggests that one exists', async () => {
   const property = fc.property(facts, (each) => {
     const isNew = each.others.every(({ state }) => state === 'empty') && each.newestBackup === null
     const step = nextStep(each)
     expect(step.do === 'create').toBe(isNew && each.isFirst && each.setup === facility)
     expect(step.do === 'await-set-up').toBe(isNew && each.setup !== facility)
   })
-  fc.assert(property, { seed: 1, numRuns: 300 })
+  await fc.assert(property, { seed: 1, numRuns: 300 })
 })
 
 test('a node with the key joins any node that has a facility, whatever the others say', () => {

@@ -5,7 +5,7 @@ import type { Caller } from '@holdfast/api/contract/calls'
 import type { CopyFacts } from '@holdfast/api/contract/copies'
 import { inEnglish } from '@holdfast/api/contract/node-text'
 import { migrate, nodeMigrations, openDatabase } from '@holdfast/db'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
 import type { Authority } from '../../../data/authority.ts'
 import { copyHold, Holds, keptHolds } from '../../../data/holds.ts'
@@ -25,8 +25,8 @@ const facts = fc.record({
 })
 type Facts = Pick<CopyFacts, 'claim' | 'held' | 'upMs' | 'lot'>
 
-test('of two copies exactly one gives way, whichever of them decides', () => {
-  fc.assert(
+test('of two copies exactly one gives way, whichever of them decides', async () => {
+  await fc.assert(
     fc.property(facts, facts, (one, other) => {
       fc.pre(one.lot !== other.lot)
       expect(givesWay(one, other)).toBe(!givesWay(other, one))

@@ -1,6 +1,6 @@
 /** Three nodes that tell each other who is connected to them, over links that come and go. */
 import type { PresenceState } from '@holdfast/api/contract/frames'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { Connection } from '../../../gateway/connection.ts'
 import type { Log } from '../../../log/log.ts'
@@ -242,8 +242,8 @@ afterEach(() => {
 })
 
 describe('presence of a cluster', () => {
-  it('comes to the same view on every node, which is true, whatever happened to people and links', () => {
-    fc.assert(
+  it('comes to the same view on every node, which is true, whatever happened to people and links', async () => {
+    await fc.assert(
       fc.property(fc.array(op, { minLength: 5, maxLength: 60, size: 'max' }), (ops) => {
         const network = simulate()
         network.settle()

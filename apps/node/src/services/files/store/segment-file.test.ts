@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Decrypter, generateX25519Identity, identityToRecipient } from 'age-encryption'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, expect, test } from 'vitest'
 import { identityOf, positionOf, segmentBytes, sizeOnDisk } from '../../../trust/age-format.ts'
 import { headEnding, SegmentFile } from './segment-file.ts'
@@ -52,7 +52,7 @@ const sizes = fc.constantFrom(
 
 test('what is written in pieces of any length, with restarts in between, is read from anywhere', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       sizes,
       fc.array(fc.tuple(fc.integer({ min: 1, max: 2 * segmentBytes }), fc.boolean()), {
         minLength: 8,

@@ -1,5 +1,5 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { TestClock } from '../../../trust/clock-fixture.ts'
 import { type Attempt, Attempts } from './attempts.ts'
@@ -105,7 +105,7 @@ test('no wait is shorter than the count of wrong guesses asks for, whatever come
     passes: fc.integer({ min: 0, max: 2 * minuteMs }),
   })
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 60 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 60 }), async (steps) => {
       const { attempts, clock } = setUp()
       const wrongInRow = new Map<string, { count: number; at: number }>()
       for (const { remote, name, isRight, passes } of steps) {

@@ -1,5 +1,5 @@
 import type { Caller } from '@holdfast/api/contract/calls'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { FacilityTime } from '../../../log/facility-time.ts'
 import type { Log } from '../../../log/log.ts'
@@ -120,7 +120,7 @@ const taking = [
 
 test('what is open goes on exactly as long as it would be admitted again with no less power', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.oneof(...taking), { maxLength: 30 }), async (commands) => {
+    fc.property(fc.array(fc.oneof(...taking), { maxLength: 30 }), async (commands) => {
       using machine = populated()
       const [ben, cara, desk] = [idOf('p', 3), idOf('p', 4), idOf('d', 2)]
       machine.control('person.endSessions', { id: anna })

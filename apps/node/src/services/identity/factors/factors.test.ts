@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { idOf, ownerId } from '../../../state/machine-fixture.ts'
 import { codePeriodMs } from '../../../trust/one-time-codes.ts'
@@ -28,7 +28,7 @@ test('each code is good once, whichever node is asked, behind or started again',
     { weight: 2, arbitrary: fc.record({ does: fc.constant('catchUp'), node }) },
   )
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 30 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 5, maxLength: 30 }), async (steps) => {
       using nodes = await withApp(3)
       // The code that showed that the app works is used as well.
       const used = [nodes.period]

@@ -1,7 +1,7 @@
 import type { Caller } from '@holdfast/api/contract/calls'
 import { type ExternalUser, mappableRoles, type ProviderMapping } from '@holdfast/api/contract/identities'
 import { nameSchema } from '@holdfast/api/contract/names'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Log } from '../../../log/log.ts'
 import { Proposer } from '../../../log/proposer.ts'
@@ -42,10 +42,10 @@ function facility() {
   }
 }
 
-test('any login name becomes a valid account name or none', () => {
+test('any login name becomes a valid account name or none', async () => {
   const names = ["CORP\\Anna O'Neil", 'Åse@corp.example', '_svc$', '***']
   expect(names.map(accountName)).toEqual(['anna-o-neil', 'åse', 'svc-', null])
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary', maxLength: 100 }), (text) => {
       const name = accountName(`a${text.replaceAll('\\', '')}`)
       expect(nameSchema.parse(name)).toBe(name)
@@ -111,7 +111,7 @@ test('one sign-in leaves nothing more to change', async () => {
   const { id } = await core.signIn()
   const groups = fc.subarray(['cn=ops', 'cn=it', 'cn=gone'])
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       groups,
       fc.string({ unit: 'binary' }),
       fc.option(fc.constantFrom(...mappableRoles)),

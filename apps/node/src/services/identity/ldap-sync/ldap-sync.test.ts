@@ -1,6 +1,6 @@
 import type { Caller } from '@holdfast/api/contract/calls'
 import { type LdapConfig, type LdapUser, ldapConfig, ldapPresets } from '@holdfast/api/contract/ldap'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Log } from '../../../log/log.ts'
 import { Proposer } from '../../../log/proposer.ts'
@@ -104,7 +104,7 @@ test('a sync does what its preview shows, and leaves nothing more to change', as
   const names = crew(6).map(({ name }) => name)
   const states = fc.tuple(...names.map(() => fc.constantFrom('enabled', 'disabled', 'removed')))
   await fc.assert(
-    fc.asyncProperty(states, async (wanted) => {
+    fc.property(states, async (wanted) => {
       site.server.users = names.flatMap((name, index) =>
         wanted[index] === 'removed' ? [] : user(name, wanted[index] === 'disabled'),
       )

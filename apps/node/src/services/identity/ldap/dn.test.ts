@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { dnKey, firstValue } from './dn.ts'
 
@@ -6,8 +6,8 @@ const value = fc.string({ unit: fc.constantFrom(...'ab,+=\\"<;#å東'), minLengt
 const withBackslashes = (text: string) => text.replaceAll(/[,+=\\"<;#]/g, '\\$&')
 const inHex = (text: string) => Buffer.from(text).toString('hex').replaceAll(/../g, '\\$&')
 
-test('the escaping, case and spacing of a DN do not matter', () => {
-  fc.assert(
+test('the escaping, case and spacing of a DN do not matter', async () => {
+  await fc.assert(
     fc.property(value, (text) => {
       const dn = `cn=${withBackslashes(text)},dc=x`
       expect(firstValue(dn)).toBe(text)

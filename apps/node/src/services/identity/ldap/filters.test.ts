@@ -1,13 +1,13 @@
 import type { LdapConfig } from '@holdfast/api/contract/ldap'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { configuredFilter } from './filters.ts'
 
 const parse = (userFilter: string) => configuredFilter({ userFilter } as LdapConfig, 'userFilter')
 const escaped = (text: string) => Buffer.from(text).toString('hex').replaceAll(/../g, '\\$&')
 
-test('escapes are UTF-8 in every kind of filter', () => {
-  fc.assert(
+test('escapes are UTF-8 in every kind of filter', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: fc.constantFrom(...'aä船😀()*\\=:\0'), minLength: 1 }), (value) => {
       const text = escaped(value)
       const items = [`(!(ou=${text}))`, `(ou=${text}*)`, `(ou>=${text})`, `(ou:dn:=${text})`]

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parseGeneralizedTime } from './generalized-time.ts'
 import { isDisabled } from './user-entry.ts'
@@ -16,10 +16,10 @@ test.each([
   expect(parseGeneralizedTime(text)).toBe(Date.parse(iso))
 })
 
-test('a generalized time means the same in every zone, and other text is no time', () => {
+test('a generalized time means the same in every zone, and other text is no time', async () => {
   const digits = (ms: number) => new Date(ms).toISOString().replaceAll(/[-:TZ]/g, '')
   const [times, zones] = [fc.integer({ min: 0, max: 2 ** 47 }), fc.integer({ min: -1439, max: 1439 })]
-  fc.assert(
+  await fc.assert(
     fc.property(times, zones, (ms, minutes) => {
       const zone = `${minutes < 0 ? '-' : '+'}${digits(Math.abs(minutes) * 60_000).slice(8, 12)}`
       expect(parseGeneralizedTime(digits(ms + minutes * 60_000) + zone)).toBe(ms)

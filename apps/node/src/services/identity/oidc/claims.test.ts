@@ -1,6 +1,6 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { oidcConfig } from '@holdfast/api/contract/oidc'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { claimOf, userOf } from './claims.ts'
 
@@ -21,10 +21,10 @@ test('a single group may be a string, and the display name defaults to the user 
   })
 })
 
-test('any claims give a well-formed user or a refusal', () => {
+test('any claims give a well-formed user or a refusal', async () => {
   const value = fc.oneof(fc.string(), fc.jsonValue())
   const claims = fc.record({ sub: value, preferred_username: value, name: value, groups: value })
-  fc.assert(
+  await fc.assert(
     fc.property(claims, (each) => {
       const isUsable =
         typeof each.sub === 'string' &&

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { rates, shares } from '@holdfast/api/contract/budgets'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { createLogger } from '../../../platform/logger.ts'
 import { TestClock } from '../../../trust/clock-fixture.ts'
@@ -63,13 +63,13 @@ test('what a person brings at once is carried out at the pace of its budget', ()
   expect(budgets.step('bea', 'call')).toBe(0)
 })
 
-test('nobody holds more of a share than there is of it, and what is given back is there again', () => {
+test('nobody holds more of a share than there is of it, and what is given back is there again', async () => {
   const step = fc.record({
     who: fc.constantFrom('a', 'b'),
     amount: fc.integer({ min: 1, max: 40 }),
     end: fc.nat(),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
       const { budgets } = start()
       const held: { who: string; amount: number; release: () => void }[] = []

@@ -1,5 +1,5 @@
 /** Changes a model of a Mattermost server at random, and imports its export after each round of changes. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../../test/effort.ts'
 import { ExportBuilder, exportStartsAt } from '../../../../test/import/export-builder.ts'
@@ -157,7 +157,7 @@ const round = fc.record({
 
 test('every message is counted, stored once, and new only to those who could read it in the source', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(round, { minLength: 2, maxLength: 4 }), async (rounds) => {
+    fc.property(fc.array(round, { minLength: 2, maxLength: 4 }), async (rounds) => {
       using facility = new TestFacility()
       const server = new Server()
       for (const [number, { steps, cancelAt, isResumed }] of rounds.entries()) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeAll, describe, expect, it } from 'vitest'
 import {
   BEACON_ADDRESSES_MAX,
@@ -43,8 +43,8 @@ function decodeVerified(datagram: Buffer) {
 }
 
 describe('a beacon', () => {
-  it('comes back as it was sent, within 1200 bytes, only ever short of its last addresses', () => {
-    fc.assert(
+  it('comes back as it was sent, within 1200 bytes, only ever short of its last addresses', async () => {
+    await fc.assert(
       fc.property(arbitraryBeacon(), (fields) => {
         const { publicKey, keyFingerprint } = certificateIdentity(node.certificate)
         const sent = JSON.parse(JSON.stringify({ ...fields, key: publicKey })) as Beacon
@@ -64,9 +64,9 @@ describe('a beacon', () => {
     expect(decodeVerified(encodeBeacon(beacon, node.sign))?.addresses).toEqual(addresses)
   })
 
-  it('is refused when any one bit of it was changed', () => {
+  it('is refused when any one bit of it was changed', async () => {
     const datagram = encodeBeacon(testBeacon(node), node.sign)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(datagram.length - 1), fc.nat(7), (index, bit) => {
         const tampered = Buffer.from(datagram)
         tampered[index] = (tampered[index] ?? 0) ^ (1 << bit)
@@ -87,8 +87,8 @@ describe('a beacon', () => {
 })
 
 describe('decoding', () => {
-  it('never throws and accepts nothing from random bytes', () => {
-    fc.assert(
+  it('never throws and accepts nothing from random bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 1_500 }), (bytes) => {
         expect(decodeDatagram(Buffer.from(bytes)).kind).toBe('refused')
       }),
@@ -96,9 +96,9 @@ describe('decoding', () => {
     )
   })
 
-  it('never throws on well-formed JSON of any shape behind a right first line', () => {
+  it('never throws on well-formed JSON of any shape behind a right first line', async () => {
     const signature = 'A'.repeat(86)
-    fc.assert(
+    await fc.assert(
       fc.property(fc.json({ maxDepth: 3 }), fc.boolean(), (json, query) => {
         const head = query ? 'HOLDFAST/1 query\n' : `HOLDFAST/1 beacon ${signature}\n`
         expect(decodeDatagram(Buffer.from(head + json)).kind).toBe('refused')
@@ -124,8 +124,8 @@ describe('decoding', () => {
 })
 
 describe('cutName', () => {
-  it('cuts to the byte limit, between characters, without control characters', () => {
-    fc.assert(
+  it('cuts to the byte limit, between characters, without control characters', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 100 }), (value) => {
         const cut = cutName(value)
         expect(Buffer.byteLength(cut)).toBeLessThanOrEqual(NAME_BYTES_MAX)

@@ -2,7 +2,7 @@
 import { createSocket } from 'node:dgram'
 import { setTimeout as delay } from 'node:timers/promises'
 import { defaultDiscoverySettings } from '@holdfast/api/contract/discovery'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { beforeAll, describe, expect, it, vi } from 'vitest'
 import { certificateIdentity } from './beacon.ts'
 import { discover } from './discover.ts'
@@ -254,7 +254,7 @@ describe('trouble', () => {
       fc.constantFrom(question, answer),
       fc.array(mutation, { minLength: 1, maxLength: 8 }),
     )
-    for (const [original, mutations] of fc.sample(packet, 2_000)) {
+    for (const [original, mutations] of await fc.sample(packet, { numRuns: 2_000 })) {
       const bytes = Buffer.from(original)
       for (const [index, value] of mutations) bytes[index % bytes.length] = value
       await new Promise<void>((resolve) => sender.send(bytes, beaconPort + 1, '224.0.0.251', () => resolve()))

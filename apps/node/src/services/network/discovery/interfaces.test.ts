@@ -1,5 +1,5 @@
 import type { NetworkInterfaceInfo } from 'node:os'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { addressScope } from '../../../platform/address-scope.ts'
 import {
@@ -130,8 +130,8 @@ describe('addresses', () => {
     expect(['192.168.2.1', '8.8.8.8', 'fe80::9%eth1', 'not an address', ''].some(onLink)).toBe(false)
   })
 
-  it('finds a scope for every address and throws for none', () => {
-    fc.assert(
+  it('finds a scope for every address and throws for none', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.ipV4(), fc.ipV6(), fc.string()), (text) => addressScope(text).length > 0),
     )
   })

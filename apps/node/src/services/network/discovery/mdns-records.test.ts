@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   type DnsPacket,
@@ -38,8 +38,8 @@ describe('the TXT record', () => {
     ])
   })
 
-  it('keeps RFC 6763’s limits with any values, and keys of at most nine plain characters', () => {
-    fc.assert(
+  it('keeps RFC 6763’s limits with any values, and keys of at most nine plain characters', async () => {
+    await fc.assert(
       fc.property(
         fc.string({ unit: 'binary', maxLength: 600 }),
         fc.string({ maxLength: 600 }),
@@ -56,8 +56,8 @@ describe('the TXT record', () => {
 })
 
 describe('names', () => {
-  it('fit one DNS label, carry the key and have no dot', () => {
-    fc.assert(
+  it('fit one DNS label, carry the key and have no dot', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme', maxLength: 120 }), (name) => {
         const label = instanceName(name, fingerprint)
         expect(Buffer.byteLength(label)).toBeLessThanOrEqual(63)
@@ -122,7 +122,7 @@ describe('reading a response', () => {
     expect(readResponse(wrong)).toMatchObject({ seen: [], malformed: 1 })
   })
 
-  it('never throws on records of any shape, and reads no more than a packet of ours could hold', () => {
+  it('never throws on records of any shape, and reads no more than a packet of ours could hold', async () => {
     const name = fc.constantFrom(SERVICE_TYPE, instance, host, '', 'a.b')
     const data = fc.oneof(
       fc.constantFrom(instance, host, '10.0.0.1'),
@@ -135,7 +135,7 @@ describe('reading a response', () => {
       ttl: fc.nat(9),
       data,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(record, { maxLength: 60 }), (answers) => {
         const { seen, gone } = readResponse({ answers })
         expect(seen.length + gone.length).toBeLessThanOrEqual(32)

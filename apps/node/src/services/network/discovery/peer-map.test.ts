@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { PEERS_MAX, PEERS_PER_SOURCE_MAX, PeerMap, type Sighting } from './peer-map.ts'
 
@@ -19,7 +19,7 @@ const sighting = (overrides: Partial<Sighting> = {}): Sighting => ({
 })
 
 describe('the peer map', () => {
-  it('never holds more than its limit, whatever comes', () => {
+  it('never holds more than its limit, whatever comes', async () => {
     const arbitrary = fc.record({
       key: fc.integer({ min: 0, max: 60 }).map(String),
       origin: fc.constantFrom('beacon', 'mdns', 'static'),
@@ -27,7 +27,7 @@ describe('the peer map', () => {
       source: fc.integer({ min: 0, max: 9 }).map((n) => `10.0.0.${n}`),
       expiresAtMs: fc.integer({ min: 1, max: 200 }),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(arbitrary, { maxLength: 200 }), (entries) => {
         const map = new PeerMap(20)
         entries.forEach((entry, nowMs) => {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ports } from '@holdfast/api/contract/topology'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { networkOf } from './networks.ts'
 import { nftablesOf, passagesOf, type Reached } from './passages.ts'
@@ -71,10 +71,10 @@ test('each way has a rule of the family by which it is taken, also where nodes a
   ])
 })
 
-test('whatever addresses nodes have, each that can reach a member has a rule for it', () => {
+test('whatever addresses nodes have, each that can reach a member has a rule for it', async () => {
   const one = fc.constantFrom('four', 'six')
   const machine = fc.record({ known: one, others: fc.uniqueArray(one) })
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(machine, { minLength: 1, maxLength: 3 }),
       fc.array(machine, { maxLength: 3 }),

@@ -12,7 +12,7 @@ import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { recoveryKeyText } from '@holdfast/api/contract/recovery-key-text'
 import { openDatabase } from '@holdfast/db'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { openDataFolder } from '../../../data/data-folder.ts'
 import { outgoingFolder } from '../../../peer/snapshot-maker.ts'
@@ -77,7 +77,7 @@ test('nothing of the content stands in the file unencrypted', () => {
 
 test('a file that was cut off anywhere is refused', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 0, max: good.content.length - 1 }), async (length) => {
+    fc.property(fc.integer({ min: 0, max: good.content.length - 1 }), async (length) => {
       writeFileSync(altered, good.content.subarray(0, length))
       expect(['cut-off', 'not-a-backup']).toContain(await faultOf(checkOuter(altered)))
     }),
@@ -90,7 +90,7 @@ test('a file that was cut off anywhere is refused', async () => {
 
 test('a changed byte is found without the key', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.integer({ min: 0, max: good.content.length - 1 }),
       fc.integer({ min: 1, max: 255 }),
       async (at, change) => {
@@ -108,7 +108,7 @@ test('a changed byte whose check sum was made to fit is found with the key', asy
   const { start, end } = (await readHead(good.path)).content
   let n = 0
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: start, max: end - 1 }), async (at) => {
+    fc.property(fc.integer({ min: start, max: end - 1 }), async (at) => {
       const content = Buffer.from(good.content)
       content[at] = (content[at] ?? 0) ^ 1
       writeFileSync(altered, resealed(content))

@@ -12,7 +12,7 @@ import {
 import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { openDatabase } from '@holdfast/db'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { proveBackup } from '../../../roles/restore/prove.ts'
 import { restoreBackup } from '../../../roles/restore/restore.ts'
@@ -124,7 +124,7 @@ test('any range of the one file is what it has there', async () => {
   expect(lengthOfAll(parts)).toBe(whole.length)
   const place = fc.nat(whole.length)
   await fc.assert(
-    fc.asyncProperty(place, place, async (a, b) => {
+    fc.property(place, place, async (a, b) => {
       const [start, end] = [Math.min(a, b), Math.max(a, b)]
       const chunks: Buffer[] = []
       for await (const chunk of readParts(parts, { start, end })) chunks.push(chunk)

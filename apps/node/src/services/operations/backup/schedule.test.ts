@@ -1,12 +1,12 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { defaultDueAt, dueAt } from './schedule.ts'
 
 const time = fc.integer({ min: Date.UTC(2024, 0), max: Date.UTC(2035, 0) })
 const dayMs = 86_400_000
 
-test('a daily backup is due at its time of day, the first one after the last backup', () => {
-  fc.assert(
+test('a daily backup is due at its time of day, the first one after the last backup', async () => {
+  await fc.assert(
     fc.property(
       time,
       fc.integer({ min: 0, max: 23 }),
@@ -24,8 +24,8 @@ test('a daily backup is due at its time of day, the first one after the last bac
   )
 })
 
-test('every so many hours counts from the last one, and a missed one is due in the past', () => {
-  fc.assert(
+test('every so many hours counts from the last one, and a missed one is due in the past', async () => {
+  await fc.assert(
     fc.property(time, fc.integer({ min: 1, max: 168 }), (doneAt, every) => {
       expect(dueAt({ kind: 'hours', every }, doneAt)).toBe(doneAt + every * 3600_000)
     }),

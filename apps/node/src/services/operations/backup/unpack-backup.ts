@@ -48,9 +48,10 @@ export async function unpack(
     const written = new Set<string>()
     for await (const entry of archive) {
       const { header } = entry
+      const content = entry as AsyncIterable<Buffer>
       if (manifest === null) {
         if (header.name !== 'manifest.json') throw unsound(name, 'it does not begin with its manifest')
-        manifest = await readManifest(entry, { name, size: header.size ?? 0, signingKey })
+        manifest = await readManifest(content, { name, size: header.size, signingKey })
         await checkRoom(folder, manifest, fileBytes)
         continue
       }
@@ -61,7 +62,7 @@ export async function unpack(
           `it contains ${JSON.stringify(header.name.slice(0, 100))}, which is not in its manifest`,
         )
       written.add(part.name)
-      await writePart(entry, { part, folder, name })
+      await writePart(content, { part, folder, name })
     }
     const missing = manifest?.parts.find((part) => !written.has(part.name))
     if (manifest === null || missing !== undefined)

@@ -388,7 +388,7 @@ test('it ends whatever messages and nodes are lost; one node at a time is away, 
   const faults = fc.array(fc.record({ at: fc.integer({ min: 1, max: 60 }), kind: kinds }), { maxLength: 12 })
   const ends = new Set<string>()
   await fc.assert(
-    fc.asyncProperty(faults, fc.constantFrom<Name | null>(...names, null, null), async (schedule, sick) => {
+    fc.property(faults, fc.constantFrom<Name | null>(...names, null, null), async (schedule, sick) => {
       await using cluster = await Cluster.start(schedule, sick)
       await cluster.begin()
       await cluster.run()

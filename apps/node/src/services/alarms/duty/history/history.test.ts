@@ -1,6 +1,6 @@
 import { weekdays } from '@holdfast/api/contract/duty'
 import { inEnglish } from '@holdfast/api/contract/node-text'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { onDutyText } from '../notices/notice-text.ts'
 import { periodsOf } from '../schedule.ts'
@@ -53,14 +53,14 @@ test('after downtime, the record has the planned handovers at their own times', 
   ])
 })
 
-test('subtracting spans leaves exactly the times that only the first ones cover', () => {
+test('subtracting spans leaves exactly the times that only the first ones cover', async () => {
   const spans = fc
     .uniqueArray(fc.nat(30))
     .map((times) =>
       times.sort((a, b) => a - b).flatMap((until, n) => (n % 2 === 1 ? { from: times[n - 1], until } : [])),
     )
   const covers = (list, at) => list.some(({ from, until }) => from <= at && at < until)
-  fc.assert(
+  await fc.assert(
     fc.property(spans, spans, fc.nat(30), (a, b, at) => {
       expect(covers(subtract(a, b), at)).toBe(covers(a, at) && !covers(b, at))
     }),

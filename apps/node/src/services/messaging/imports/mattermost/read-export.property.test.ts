@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { limits } from '@holdfast/api/contract/limits'
 import { clientIdSchema, displayNameSchema, lineSchema, nameSchema } from '@holdfast/api/contract/names'
 import { bodySchema } from '@holdfast/api/contract/operations'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../../../test/effort.ts'
 import { exportStartsAt } from '../../../../../test/import/export-builder.ts'
@@ -27,7 +27,7 @@ const thread = fc.record({ ...message, replies: few(fc.record(message)) })
 
 test('posts in any order come out once each, in time order and after their targets', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(thread), async (threads) => {
+    fc.property(fc.array(thread), async (threads) => {
       const builder = plant()
       const expected: string[] = []
       for (const [index, post] of threads.entries()) {
@@ -60,7 +60,7 @@ test("any field values give records within Holdfast's limits", async () => {
   const value = fc.oneof({ weight: 4, arbitrary: anyText }, fc.jsonValue({ maxDepth: 2 }))
   const fields = fc.dictionary(fc.constantFrom(...names.split(' ')), value, { maxKeys: 2 })
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.tuple(anyText, fields)), async (records) => {
+    fc.property(fc.array(fc.tuple(anyText, fields)), async (records) => {
       const builder = plant()
       for (const [text, each] of records)
         builder
@@ -88,7 +88,7 @@ test('a file that is cut anywhere but between 2 lines of JSONL is refused', asyn
   const jsonl = Buffer.from(builder.jsonl())
   const zip = readFileSync(await builder.writeZip(join(scratchFolder(), 'export.zip')))
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(jsonl, zip), fc.noBias(fc.nat()), async (file, number) => {
+    fc.property(fc.constantFrom(jsonl, zip), fc.noBias(fc.nat()), async (file, number) => {
       const end = number % file.length
       fc.pre(end > jsonl.indexOf('\n') && (file === zip || !file.subarray(end - 1, end + 1).includes('\n')))
       await expect(read(file.subarray(0, end))).rejects.toMatchObject({
@@ -105,7 +105,7 @@ test('a changed byte in an archive is refused or changes no message', async () =
     await plant().post('ops', 'ann', 'hello').writeZip(join(scratchFolder(), 'export.zip'), { zip64: true }),
   )
   await fc.assert(
-    fc.asyncProperty(fc.noBias(fc.nat(zip.length - 1)), fc.nat(255), async (index, byte) => {
+    fc.property(fc.noBias(fc.nat(zip.length - 1)), fc.nat(255), async (index, byte) => {
       const damaged = Buffer.from(zip).fill(byte, index, index + 1)
       const outcome = await read(damaged).then(
         ({ texts }) => texts.join(),
@@ -117,8 +117,8 @@ test('a changed byte in an archive is refused or changes no message', async () =
   )
 })
 
-test('lines do not depend on the boundaries of chunks', () => {
-  fc.assert(
+test('lines do not depend on the boundaries of chunks', async () => {
+  await fc.assert(
     fc.property(fc.array(anyText), fc.integer({ min: 1, max: 40 }), (values, size) => {
       const bytes = Buffer.from(values.map((value) => JSON.stringify(value)).join('\n'))
       const found: JsonLine[] = []
@@ -130,9 +130,9 @@ test('lines do not depend on the boundaries of chunks', () => {
   )
 })
 
-test('the parts of a long text are valid messages, and together the text', () => {
+test('the parts of a long text are valid messages, and together the text', async () => {
   const unit = fc.string({ unit: fc.constantFrom(...'aü泵😀 \n'), maxLength: 6 })
-  fc.assert(
+  await fc.assert(
     fc.property(unit, fc.integer({ min: 5000, max: 20_000 }), (pattern, times) => {
       const text = `${`${pattern}😀`.repeat(times)}`
       expect(
@@ -145,7 +145,7 @@ test('the parts of a long text are valid messages, and together the text', () =>
   )
 })
 
-test('equal names become distinct valid names', () => {
+test('equal names become distinct valid names', async () => {
   const name = fc.constantFrom(
     'a',
     'a-2',
@@ -154,7 +154,7 @@ test('equal names become distinct valid names', () => {
     `${'b'.repeat(62)}-2`,
     `${'b'.repeat(61)}𠀀c`,
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(name), (wanted) => {
       const names = uniqueNames(wanted)
       expect([...new Set(names)].map(validName)).toEqual(names)

@@ -36,7 +36,7 @@ function runThread({ file, folder, onProgress, signal }: StageOptions): Promise<
     if (message.t === 'refused') failure = new HoldfastError(message.code, message.message)
     else onProgress?.({ phase: message.phase, readBytes: message.readBytes, totalBytes: message.totalBytes })
   })
-  worker.on('error', (error) => {
+  worker.on('error', (error: Error) => {
     failure = error
   })
   return new Promise((resolve) =>

@@ -1,7 +1,7 @@
 /** Replication under an hourly cap, to an edge node that gets the channels of a group. */
 import { writeFileSync } from 'node:fs'
 import { lineClasses } from '@holdfast/api/contract/edges'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../../../test/effort.ts'
 import type { StateFrame } from '../../../../edge/link/protocol.ts'
@@ -149,7 +149,7 @@ const entriesOf = ({ db }: TestMachine, no: number) =>
     .raw()
     .all(no)
 
-test('without a new line, a site gets all that has waited; and what is urgent at home never waits', () => {
+test('without a new line, a site gets all that has waited; and what is urgent at home never waits', async () => {
   const no = fc.constantFrom(...channels)
   const step = fc.oneof(
     {
@@ -174,7 +174,7 @@ test('without a new line, a site gets all that has waited; and what is urgent at
       }),
     },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 10, maxLength: 50, size: 'max' }), (steps) => {
       using site = new Site()
       const isThere = (no: number) => site.core.machine.directory.channelsByNo.get(no)?.members.has(anna)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../../../test/effort.ts'
 import { seedOr } from '../../../../../test/seed.ts'
@@ -31,7 +31,7 @@ const access = ({ channels, groups }: Directory): string[] =>
     ...[...groups.values()].flatMap(({ id, members }) => [...members].map((person) => `${id} ${person}`)),
   ].sort()
 
-test("an edge node's memory and rows have the core's members, however slowly it follows", () => {
+test("an edge node's memory and rows have the core's members, however slowly it follows", async () => {
   const step = fc.record({
     commands: fc.array(membershipCommand, { minLength: 1, maxLength: 4 }),
     frames: fc.constantFrom(0, 1, 2, 1000),
@@ -39,7 +39,7 @@ test("an edge node's memory and rows have the core's members, however slowly it 
     isCut: fc.constantFrom(false, false, false, false, false, true),
   })
   let deltas = 0
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 30 }), (steps) => {
       using core = facility()
       using edge = new TestEdge(core, empty())

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import type { LineClass } from '@holdfast/api/contract/edges'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../../../test/effort.ts'
 import { columnsOf, type ReplicatedKind } from '../../../../edge/link/replicated-tables.ts'
@@ -63,7 +63,7 @@ const receiptsOfMembers = (core: TestMachine, machine: TestMachine) =>
       ),
   )
 
-test('after any history, and cuts at any frame, an edge has what home has', () => {
+test('after any history, and cuts at any frame, an edge has what home has', async () => {
   const step = fc.record({
     commands: fc.array(sensibleCommand, { minLength: 1, maxLength: 6 }),
     frames: fc.constantFrom(0, 0, 1, 2, 100),
@@ -72,7 +72,7 @@ test('after any history, and cuts at any frame, an edge has what home has', () =
     room: fc.constantFrom(1, 100, 100_000),
     passedMs: fc.constantFrom(5000, 5000, 5000, 90 * 86_400_000),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 3, maxLength: 20 }), (steps) => {
       using core = populated()
       core.control('edge.invite', {

@@ -1,6 +1,6 @@
 /** A site's queue at the core: through the log's fair queue into the real state machine. */
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../../../test/effort.ts'
 import type { Writer } from '../../../../edge/link/protocol.ts'
@@ -114,7 +114,7 @@ test("a site's queue enters the log in its order, across authors and also with f
   let ids = 0
   const message = fc.tuple(fc.constantFrom(anna, ben), fc.constantFrom(0, 2), fc.boolean())
   await fc.assert(
-    fc.asyncProperty(fc.array(message, { maxLength: 20 }), async (messages) => {
+    fc.property(fc.array(message, { maxLength: 20 }), async (messages) => {
       const entries = messages.map(([personNo, priority, hasFile]) =>
         site.queued([
           0,
