@@ -166,7 +166,7 @@ async function measureMemory(): Promise<number> {
   fill(directory, messages + history)
   const start = () => serveHoldfast(edgeData, { logFile: `${directory}.log` })
   const indexing = await start()
-  for (let share = 1; share > idleShare; ) {
+  for (let share = 1; share > idleShare;) {
     const before = readProcessTree(indexing.server.pid).cpuSeconds
     await sleep(settleMs)
     share = (readProcessTree(indexing.server.pid).cpuSeconds - before) / (settleMs / 1_000)

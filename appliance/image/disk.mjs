@@ -141,7 +141,7 @@ function copySparse(from, disk, at) {
   const buffer = Buffer.alloc(mib)
   const zero = Buffer.alloc(mib)
   try {
-    for (let offset = 0; ; ) {
+    for (let offset = 0; ;) {
       const length = readSync(source, buffer, 0, mib, offset)
       if (length === 0) return
       const piece = buffer.subarray(0, length)

@@ -23,7 +23,7 @@ export function packetsIn(file: string): Packet[] {
   if (bytes.length < fileHeaderBytes || bytes.readUInt32LE(0) !== magic)
     throw new Error(`${file} is no capture of packets`)
   const packets: Packet[] = []
-  for (let at = fileHeaderBytes; at + packetHeaderBytes <= bytes.length; ) {
+  for (let at = fileHeaderBytes; at + packetHeaderBytes <= bytes.length;) {
     const length = bytes.readUInt32LE(at + 8)
     const frame = bytes.subarray(at + packetHeaderBytes, at + packetHeaderBytes + length)
     const packet = frame.length === length ? ipPacket(frame) : null

@@ -18,7 +18,7 @@ export class ResponseReader {
 
   /** @returns whether the response is complete */
   read(bytes: Buffer): boolean {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       if (this.#remaining > 0) {
         const part = bytes.subarray(at, at + this.#remaining)
         this.#onBody(part)

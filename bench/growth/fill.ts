@@ -61,7 +61,7 @@ function applyMessages(machine: StateMachine, targets: Target[], count: number):
   const texts = new Texts()
   const bodies = Array.from({ length: bodyCount }, () => texts.text(bodyBytes))
   const rareEvery = Math.ceil(count / rareMessages)
-  for (let done = 0; done < count; ) {
+  for (let done = 0; done < count;) {
     const size = Math.min(batchMessages, count - done)
     const commands = Array.from({ length: size }, (_, offset) => {
       const index = done + offset

@@ -66,7 +66,7 @@ export class ProtocolClient implements Disposable {
     const first = await this.#next('page')
     await this.#next('synced')
     const entries = [...first.entries]
-    for (let more = first.more; more; ) {
+    for (let more = first.more; more;) {
       const page = await this.page({ channel, after: entries.at(-1)!.seq, limit: pageEntries })
       entries.push(...page.entries)
       more = page.more

@@ -72,7 +72,7 @@ test('too many wrong passwords lock the account and the wait is counted down @fu
   await page.goto(`${node.url}/login`)
   const button = page.getByRole('button', { name: 'Sign in', exact: true })
   const alert = page.getByRole('main').getByRole('alert')
-  for (let isLocked = false; !isLocked; ) {
+  for (let isLocked = false; !isLocked;) {
     const answer = page.waitForResponse(/auth\.login/)
     await enter(page, person.name, 'not the password')
     isLocked = (await (await answer).text()).includes('Too many')

@@ -48,9 +48,7 @@ export function notificationTarget(data: unknown, origin: string): string {
 
 /** From the worker to a page. */
 export type WorkerMessage =
-  | { type: 'installed'; build: string }
-  | { type: 'open'; url: string }
-  | { type: 'outdated' }
+  { type: 'installed'; build: string } | { type: 'open'; url: string } | { type: 'outdated' }
 
 /**
  * Reloads a page that came from an outdated cache. It is inline, because that page's scripts may be gone.

@@ -108,7 +108,7 @@ export async function connectAtSite({ node }: TestEdge, { name }: Pick<Person, '
 export async function bodiesAt(node: TestNode, person: Person, channel: string): Promise<string[]> {
   const client = await node.connect(person)
   const bodies: string[] = []
-  for (let after = 0; ; ) {
+  for (let after = 0; ;) {
     const { entries, more } = await client.history(channel, { after, limit: 200 })
     bodies.push(...entries.filter(({ kind }) => kind === 'text').map(({ seq, body }) => `${seq} ${body}`))
     if (!more) return bodies

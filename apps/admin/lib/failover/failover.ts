@@ -277,7 +277,7 @@ export class Failover {
         (client !== undefined && client.state !== 'stopped' && client.node.url !== origin)
       )
     }
-    for (let passed = 0; isAway(); ) {
+    for (let passed = 0; isAway();) {
       await sleep(returnCheckMs * (1 + Math.random()))
       passed = (await isHealthy(origin)) ? passed + 1 : 0
       if (passed < 2) continue

@@ -51,7 +51,7 @@ function itemsOf(picture: Uint8Array): Item[] {
 
 function* boxes(bytes: Uint8Array): Generator<{ name: string; content: Uint8Array }> {
   const view = viewOf(bytes)
-  for (let at = 0; at + 8 <= bytes.length; ) {
+  for (let at = 0; at + 8 <= bytes.length;) {
     const short = view.getUint32(at)
     const header = short === 1 ? 16 : 8
     const length = short === 1 ? Number(view.getBigUint64(at + 8)) : short || bytes.length - at

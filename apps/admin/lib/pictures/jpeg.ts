@@ -40,7 +40,7 @@ export function withoutPlace(photo: Uint8Array<ArrayBuffer>): Uint8Array<ArrayBu
 function* segmentsOf(photo: Uint8Array): Generator<Segment> {
   const view = viewOf(photo)
   if (photo.length < 4 || view.getUint16(0) !== soi) return
-  for (let start = 2; start + 2 <= photo.length; ) {
+  for (let start = 2; start + 2 <= photo.length;) {
     // Any number of 0xff may stand before a marker.
     while (photo[start] === 0xff && photo[start + 1] === 0xff) start += 1
     const marker = photo[start + 1] ?? 0

@@ -19,7 +19,7 @@ export function withoutPlaceInPng(picture: Uint8Array<ArrayBuffer>): Uint8Array<
   const view = viewOf(picture)
   const kept = [picture.subarray(0, signatureBytes)]
   let hasPlace = false
-  for (let at = signatureBytes; at < picture.length; ) {
+  for (let at = signatureBytes; at < picture.length;) {
     const end = at + frameBytes <= picture.length ? at + frameBytes + view.getUint32(at) : picture.length
     const name = text(picture.subarray(at + 4), 4)
     const body = picture.subarray(at + 8, end - 4)

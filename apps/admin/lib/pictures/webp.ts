@@ -17,7 +17,7 @@ export function withoutAbout(picture: Uint8Array<ArrayBuffer>): Uint8Array<Array
   let isClean = true
   let features: Uint8Array | null = null
   let orientation: number | null = null
-  for (let at = headerBytes; at + chunkHeaderBytes <= picture.length; ) {
+  for (let at = headerBytes; at + chunkHeaderBytes <= picture.length;) {
     const length = view.getUint32(at + 4, true)
     const end = at + chunkHeaderBytes + length + (length % 2)
     const chunk = picture.slice(at, end)

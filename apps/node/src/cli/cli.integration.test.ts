@@ -247,7 +247,7 @@ describe('talking', () => {
     const seq = String(sent!.seq)
     await json(['edit', 'ops', seq, 'a misspelled word'])
     // The full-text index follows the log; it says how far behind it is.
-    for (let hits: unknown[] = []; hits.length === 0; )
+    for (let hits: unknown[] = []; hits.length === 0;)
       hits = await json(['search', 'misspelled', '--channel', 'ops'])
     expect(await holdfast(['edit', 'ops', seq, 'mine', '--profile', 'bob'])).toMatchObject({ code: 1 })
     await json(['delete', 'ops', seq])

@@ -31,7 +31,7 @@ export async function openInputPorts(paths: AppliancePaths, run: RunTool): Promi
   // During an update trial the HTTPS port is closed, and the inputs stay closed with it. The health check opens both.
   if (!(await run('nft', ['list', 'set', 'inet', 'filter', 'open_ports'])).includes('elements')) return
   // The path unit does not report a change that happens while this program runs, so the file is read again.
-  for (let applied: string | null = null, wanted = await wantedPorts(paths); wanted !== applied; ) {
+  for (let applied: string | null = null, wanted = await wantedPorts(paths); wanted !== applied;) {
     const add = wanted === '' ? '' : `; add element inet filter input_ports { ${wanted} }`
     // One transaction, so a port that stays open is never closed in between.
     await run('nft', [`flush set inet filter input_ports${add}`])

@@ -5,13 +5,7 @@
  * not know this node as a member · `protocol`: an answer that is none.
  */
 export type PeerFault =
-  | 'unreachable'
-  | 'timeout'
-  | 'not-trusted'
-  | 'wrong-node'
-  | 'foreign-generation'
-  | 'not-member'
-  | 'protocol'
+  'unreachable' | 'timeout' | 'not-trusted' | 'wrong-node' | 'foreign-generation' | 'not-member' | 'protocol'
 
 /** Another node could not be asked; the message is one line. What the other node refuses is a HoldfastError. */
 export class PeerError extends Error {

@@ -24,7 +24,7 @@ async function shrink(path: string, signal: AbortSignal | undefined): Promise<vo
     const { size: whole, nlink } = await file.stat()
     // Under another name somebody keeps it.
     if (nlink > 1) return
-    for (let size = whole; size > pieceBytes && !signal?.aborted; ) {
+    for (let size = whole; size > pieceBytes && !signal?.aborted;) {
       size = Math.max(0, size - pieceBytes)
       await file.truncate(size)
       // A transaction of its own for each piece.

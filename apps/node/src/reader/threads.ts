@@ -33,7 +33,7 @@ export class Threads {
    * @param from the first readable sequence; the walk ends at the first target below it
    */
   rootOf(channelNo: number, seq: number, from: number): number {
-    for (let current = seq; ; ) {
+    for (let current = seq; ;) {
       const row = current < from ? undefined : this.parent.get(messageKey(channelNo, current))
       if (row?.target == null || row.target >= current) return current
       const kind = entryKinds[row.kind] ?? 'notice'

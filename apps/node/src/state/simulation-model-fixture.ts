@@ -48,7 +48,7 @@ function* inOrder(written: readonly LogEntry[]): Generator<Batch> {
     }
     if (origin.epoch > epoch) continue
     origin.here.set(batch.n, batch)
-    for (let following = origin.here.get(origin.done + 1); following; ) {
+    for (let following = origin.here.get(origin.done + 1); following;) {
       origin.done += 1
       yield following
       following = origin.here.get(origin.done + 1)

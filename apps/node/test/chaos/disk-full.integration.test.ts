@@ -131,7 +131,7 @@ test('a full disk refuses messages, keeps reads and logins, and all goes on once
 
   // 5. Nothing acknowledged is missing, nothing refused is there except the webhook's spooled alarm, and everything is whole.
   const stored = []
-  for (let after = 0, more = true; more; ) {
+  for (let after = 0, more = true; more;) {
     const page = await client.history(channel, { after, limit: 100 })
     stored.push(...page.entries)
     after = page.entries.at(-1)?.seq ?? after
@@ -192,7 +192,7 @@ test('regression: whatever one person announces, others have room for their file
   const [greedy, other] = [await node.newPerson(), await node.newPerson()]
   const begun: string[] = []
   for (let size = 256 * mib; size >= mib; size /= 2)
-    for (let refused = false; !refused; )
+    for (let refused = false; !refused;)
       await announce(node, greedy, { name: 'promise', size }).then(
         (path) => begun.push(path),
         (error: Error) => {

@@ -42,7 +42,7 @@ async function say(node: TestNode, count: number): Promise<void> {
 
 async function bodies(node: TestNode): Promise<string[]> {
   const texts: string[] = []
-  for (let before: number | undefined; ; ) {
+  for (let before: number | undefined; ;) {
     const page = { channel, limit: 200, ...(before === undefined ? {} : { before }) }
     const { entries } = await cluster.api(node).messages.page.query(page)
     if (entries.length === 0) return texts

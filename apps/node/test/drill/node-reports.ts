@@ -32,7 +32,7 @@ export async function unansweredAlarms(run: RunContext, { endpoints }: Setup): P
 
 export async function alarmMessages(run: RunContext, api: Api, channel: string) {
   const messages = []
-  for (let after = 0; ; ) {
+  for (let after = 0; ;) {
     const { entries } = await run.retry(() => api.messages.page.query({ channel, after, limit: 100 }))
     if (entries.length === 0) return messages
     const seqs = entries.map(({ seq }) => seq)

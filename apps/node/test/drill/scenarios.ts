@@ -172,7 +172,7 @@ export async function playScenarios(
     Object.entries(scenarios).flatMap((entry) => Array.from({ length: entry[1].weight }, () => entry)),
   )
   const plan: [string, Scenario][] = []
-  for (let alarms = 0; alarms < count; ) {
+  for (let alarms = 0; alarms < count;) {
     const next = deck.next().value
     plan.push(next)
     alarms += next[1].alarms

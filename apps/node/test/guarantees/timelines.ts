@@ -7,14 +7,14 @@ type Retry = <T>(request: () => Promise<T>) => Promise<T>
 
 async function* alarmsOf(api: Api, retry: Retry) {
   const channels = new Set<string>()
-  for (let offset = 0, isMore = true; isMore; ) {
+  for (let offset = 0, isMore = true; isMore;) {
     const { alarms } = await retry(() => api.alarms.list.query({ state: 'all', offset }))
     for (const { channel } of alarms) channels.add(channel)
     offset += alarms.length
     isMore = alarms.length > 0
   }
   for (const channel of channels)
-    for (let after = 0; ; ) {
+    for (let after = 0; ;) {
       const { entries } = await retry(() => api.messages.page.query({ channel, after, limit: 100 }))
       if (entries.length === 0) break
       const seqs = entries.map(({ seq }) => seq)

@@ -120,7 +120,7 @@ test('each button in a storm covers exactly its texts, and the next alarms follo
   ).toBe(100)
   const live = await phone.stream()
   const pressed = new Set<NtfyEvent>()
-  for (const seen: string[] = []; seen.length < 100; ) {
+  for (const seen: string[] = []; seen.length < 100;) {
     const next = await live.until((event) => event.actions !== undefined && !pressed.has(event))
     pressed.add(next)
     seen.push(...next.message!.match(/Sensor \d+/g)!)

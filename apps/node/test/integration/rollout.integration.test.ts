@@ -113,7 +113,7 @@ async function withWriter(work: () => Promise<void>): Promise<string[]> {
     client.close()
   }
   const bodies: string[] = []
-  for (let after = 0; ; ) {
+  for (let after = 0; ;) {
     const { entries } = await cluster.api(cluster.first).messages.page.query({ channel, after, limit: 200 })
     if (entries.length === 0) break
     bodies.push(...entries.map(({ body }) => body))

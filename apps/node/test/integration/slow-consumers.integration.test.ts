@@ -67,7 +67,7 @@ test('who reads too slowly is told to resync, and gets all of it then', async ()
   await slow.next('resync')
   const seen = new Set(slow.all('entry').map((entry) => entry.seq))
   expect(seen.size * limits.bodyBytes).toBeLessThan(limits.connectionQueueBytes + socketBuffersBytes)
-  for (let after = Math.max(...seen, 0); after < count; ) {
+  for (let after = Math.max(...seen, 0); after < count;) {
     const page = await slow.history(channel, { after, limit: 200 })
     for (const { seq } of page.entries) seen.add(seq)
     after = page.entries.at(-1)?.seq ?? count

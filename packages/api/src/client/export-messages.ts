@@ -29,7 +29,7 @@ export async function* exportMessages(
   let everyone: ReadonlyMap<string, string> | undefined
   const isTable = wanted.format === 'csv'
   if (isTable) yield { text: `${columns.join(',')}\r\n`, messages: 0 }
-  for (let after = first - 1; after < last; ) {
+  for (let after = first - 1; after < last;) {
     const page = await messages.page.query({ channel, after, limit: limits.pageEntries })
     let next = Math.max(after + 1, page.floor)
     for (const seq of page.entries.length > 0 ? page.entries.map((entry) => entry.seq) : [page.head + 1]) {

@@ -65,7 +65,7 @@ export async function* download(options: DownloadOptions): AsyncGenerator<Buffer
   const nodes = NodeList.of(options.urls)
   let at = options.from ?? 0
   let size = Number.POSITIVE_INFINITY
-  for (let failures = 0; at < size; ) {
+  for (let failures = 0; at < size;) {
     const node = nodes.best
     try {
       const answer = await ask(node, at, options)

@@ -11,7 +11,7 @@ export async function withinBudget(
   send: () => Promise<Response>,
   signal?: AbortSignal | null,
 ): Promise<Response> {
-  for (let waitedMs = 0; ; ) {
+  for (let waitedMs = 0; ;) {
     const answer = await send()
     const waitMs = Number(answer.headers.get('retry-after')) * 1000
     if (answer.status !== tooManyRequests || !(waitMs > 0)) return answer

@@ -9,7 +9,7 @@ import { actsOn, type Identified, type PendingFrame } from './queued.ts'
 export async function* wholeThread(
   page: (range: { after: number; limit: number }) => Promise<ThreadView>,
 ): AsyncGenerator<Entry, void, void> {
-  for (let after = 0; ; ) {
+  for (let after = 0; ;) {
     const { root, replies, more } = await page({ after, limit: clientLimits.pageEntries })
     if (after === 0 && root !== null) yield root
     yield* replies

@@ -104,13 +104,7 @@ export type AlarmPolicySet = z.infer<typeof alarmPolicySet>
  * and either added it by role or receives its copies. `author-cannot-post`: the author may no longer post in the target channel.
  */
 export type TargetProblem =
-  | 'suspended'
-  | 'erased'
-  | 'no-access'
-  | 'archived'
-  | 'sender-removed'
-  | 'author-left'
-  | 'author-cannot-post'
+  'suspended' | 'erased' | 'no-access' | 'archived' | 'sender-removed' | 'author-left' | 'author-cannot-post'
 
 export interface EscalationTarget {
   kind: 'person' | 'channel' | 'role'

@@ -48,15 +48,7 @@ export const defaultRingAgainMs = 3_600_000
  * - `cancel`: `cancelAlarm`
  */
 export type AlarmAction =
-  | 'acknowledge'
-  | 'help'
-  | 'handBack'
-  | 'escalate'
-  | 'shelve'
-  | 'clear'
-  | 'markSafe'
-  | 'remind'
-  | 'cancel'
+  'acknowledge' | 'help' | 'handBack' | 'escalate' | 'shelve' | 'clear' | 'markSafe' | 'remind' | 'cancel'
 
 export interface AlarmActor {
   /** The person's ID. */

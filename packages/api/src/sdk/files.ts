@@ -94,7 +94,7 @@ export async function* downloadFile(
   id: string,
   { from = 0, signal }: DownloadOptions,
 ): AsyncGenerator<Uint8Array, void, void> {
-  for (let at = from, size = Number.POSITIVE_INFINITY; at < size; ) {
+  for (let at = from, size = Number.POSITIVE_INFINITY; at < size;) {
     const headers = { range: `bytes=${at}-${at + partBytes - 1}` }
     const part = await again(async () => {
       const answer = await ask(access, `/files/${encodeURIComponent(id)}`, { headers, signal })

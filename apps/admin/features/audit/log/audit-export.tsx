@@ -38,7 +38,7 @@ const formats = {
 type Format = keyof typeof formats
 
 async function* chainPages(signal: AbortSignal) {
-  for (let fromSeq: number | null = 1; fromSeq !== null; ) {
+  for (let fromSeq: number | null = 1; fromSeq !== null;) {
     const page: { lines: string; nextSeq: number | null } = await api.audit.export.query(
       { fromSeq, limit: pageEvents },
       { signal },

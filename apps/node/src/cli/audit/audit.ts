@@ -170,7 +170,7 @@ async function exportCsv(api: Api, filter: AuditFilter & { fromSeq: number }, wr
 /** @returns how many events there were */
 async function exportLines(api: Api, fromSeq: number, write: Write): Promise<number> {
   let events = 0
-  for (let seq: number | null = fromSeq; seq !== null; ) {
+  for (let seq: number | null = fromSeq; seq !== null;) {
     const page: { lines: string; nextSeq: number | null } = await api.audit.export.query({
       fromSeq: seq,
       limit: exportPage,

@@ -96,7 +96,7 @@ async function follow(api: Api, started: ImportView, { json }: RemoteFlags): Pro
     shown = text
   }
   using _ = { [Symbol.dispose]: () => void (isTTY && redraw('')) }
-  for (let answeredAt = performance.now(), isReachable = true; isImportRunning(view.state); ) {
+  for (let answeredAt = performance.now(), isReachable = true; isImportRunning(view.state);) {
     const progress = isTTY ? view.progress : null
     show(`${view.fileName}: ${isReachable ? stateText({ ...view, progress }) : `waiting for ${view.node}`}`)
     await sleep(pollMs)

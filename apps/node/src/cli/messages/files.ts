@@ -118,7 +118,7 @@ async function list(name: string, { json, ...flags }: RemoteFlags & { before?: n
   await using remote = await openRemote(flags)
   const { id: channel } = await findChannel(remote.api, name)
   const files: SentFile[] = []
-  for (let { before } = flags, more = true; more; ) {
+  for (let { before } = flags, more = true; more;) {
     const page = await remote.api.files.list.query({
       channel,
       ...(before === undefined ? {} : { before }),

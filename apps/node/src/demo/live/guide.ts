@@ -79,7 +79,7 @@ export class Guide {
   private async untilTaken(channel: string, isCurrent: () => boolean): Promise<boolean> {
     const { site, simulation, token } = this.o
     const api = createApi({ urls: [site.url], token, fetch: site.fetch })
-    for (const endAt = Date.now() + faultMs; Date.now() < endAt && isCurrent(); ) {
+    for (const endAt = Date.now() + faultMs; Date.now() < endAt && isCurrent();) {
       await simulation.pause(pace.poll)
       const { faults } = await api.alarms.faults.query({ channels: [channel], state: 'ringing' })
       if (faults.length === 0) return isCurrent()

@@ -62,7 +62,7 @@ export class CourierFrames {
       for (const { tokenHash, proof, nonce } of voices) yield { t: 'show', n: 0, tokenHash, proof, nonce }
       yield { t: 'marks', marks: receipts }
       if (tooOld !== null) return
-      for (let after = 0; ; ) {
+      for (let after = 0; ;) {
         const rows = await store.ask('waiting', { after, limit: carriedAtOnce })
         const last = rows.at(-1)
         if (last === undefined) break

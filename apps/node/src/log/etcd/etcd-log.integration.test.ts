@@ -56,7 +56,7 @@ describe('a cluster that stays intact', () => {
       for (let i = 0; !stop; i += 1) {
         const id = `w${n}-${i}`
         // A client asks again with the same id until it is told.
-        for (let told = false; !told && !stop; ) {
+        for (let told = false; !told && !stop;) {
           told = await node.send(id).then(
             () => true,
             () => false,

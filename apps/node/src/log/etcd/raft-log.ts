@@ -180,7 +180,7 @@ async function* framesOf(file: FileHandle, from: number): AsyncGenerator<LogReco
     }
     return window.subarray(position - begin, position - begin + bytes)
   }
-  for (let position = from; ; ) {
+  for (let position = from; ;) {
     const frame = await at(position, frameBytes)
     if (frame.length < frameBytes) return
     const bytes = frame.readUIntLE(0, 6)

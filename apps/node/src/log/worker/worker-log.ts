@@ -32,7 +32,7 @@ export async function linkToLog({
   logger,
   signal,
 }: WorkerLinkOptions): Promise<WebSocket> {
-  for (let told = ''; ; ) {
+  for (let told = ''; ;) {
     const tried = await greet(dataDir, { t: 'hello', version, services })
     if (tried instanceof WebSocket) return tried
     if (tried !== told) logger.info(`waiting for the log process of ${dataDir}: ${tried}`)

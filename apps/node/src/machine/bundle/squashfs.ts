@@ -170,7 +170,7 @@ class Metadata {
 
   async read(bytes: number): Promise<Buffer> {
     const parts: Buffer[] = []
-    for (let left = bytes; left > 0; ) {
+    for (let left = bytes; left > 0;) {
       if (this.#offset >= this.#block.length) await this.#advance()
       const part = this.#block.subarray(this.#offset, this.#offset + left)
       parts.push(part)
@@ -205,7 +205,7 @@ class TopFolder {
     const { block, offset, bytes } = await this.#folder()
     const entries = new Metadata(this.#handle, this.#super.directories + block, offset)
     const files = new Map<string, Inode>()
-    for (let read = 0; read < bytes; ) {
+    for (let read = 0; read < bytes;) {
       const header = await entries.read(12)
       read += 12
       const count = header.readUInt32LE(0) + 1

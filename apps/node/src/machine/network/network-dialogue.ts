@@ -114,7 +114,7 @@ async function editCard(
   if (primary !== undefined)
     return await dialogue.tell(`This is a backup card. Choose ${primary.name} to change the bond.`)
   dialogue.write(keys)
-  for (let card = saved[index]!; ; ) {
+  for (let card = saved[index]!; ;) {
     card = await askCard(dialogue, card, defaultClientId(paths))
     if (card.mode !== 'off') card.backups = await askBackups(dialogue, card, cards, saved)
     // A shared address belongs to no card yet, so it moves to the card that is given a static address.
@@ -216,7 +216,7 @@ async function askBackups(
 
 /** The prefix length has its own question, because the console's US keyboard layout hides the slash on other keyboards. */
 async function askAddress(dialogue: Dialogue, current: string): Promise<string> {
-  for (let host = hostOf(current); ; ) {
+  for (let host = hostOf(current); ;) {
     host = await askValid(dialogue, 'IP address', host, (answer) => {
       if (answer.includes('/')) return addressFault(answer)
       return isAddress(answer) ? null : 'Enter an IP address, such as 10.0.0.5.'

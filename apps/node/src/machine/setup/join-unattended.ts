@@ -69,9 +69,7 @@ export async function joinUnattended(options: JoinUnattendedOptions): Promise<bo
 }
 
 type Outcome =
-  | { kind: 'joined'; facility: string }
-  | { kind: 'set-up' }
-  | { kind: 'waits' | 'refused'; reason: string }
+  { kind: 'joined'; facility: string } | { kind: 'set-up' } | { kind: 'waits' | 'refused'; reason: string }
 
 async function tryOnce(
   offer: JoinSetup,

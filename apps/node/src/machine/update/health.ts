@@ -70,7 +70,7 @@ export async function decideHealth(options: HealthOptions): Promise<boolean> {
 async function untilHealthy(options: HealthOptions, trial: boolean): Promise<string | null> {
   const deadline = performance.now() + (options.patienceMs ?? patienceMs)
   let reason = 'it was not checked'
-  for (let good = 0; performance.now() < deadline; ) {
+  for (let good = 0; performance.now() < deadline;) {
     const answer = await options.node.readiness()
     if (answer.ready && !(trial && answer.joined === false)) good += 1
     else if (answer.ready) {

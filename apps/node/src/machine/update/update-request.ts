@@ -132,7 +132,7 @@ async function takeCopy(file: string, paths: AppliancePaths): Promise<void> {
   mustHaveRoom(about.size, freeBytesAt(paths.update))
   await using to = await open(copy, 'wx', ownerOnly)
   const chunk = Buffer.alloc(copyBytes)
-  for (let left = about.size; left > 0; ) {
+  for (let left = about.size; left > 0;) {
     const { bytesRead } = await from.read(chunk, 0, Math.min(copyBytes, left))
     if (bytesRead === 0) break
     await to.writeFile(chunk.subarray(0, bytesRead))

@@ -44,7 +44,7 @@ async function* splitLines(file: FileHandle, maxBytes: number): AsyncGenerator<R
     const end = held + bytesRead
     const lines: RawLine[] = []
     let from = 0
-    for (let feed = buffer.indexOf(lineFeed, held); feed >= 0 && feed < end; ) {
+    for (let feed = buffer.indexOf(lineFeed, held); feed >= 0 && feed < end;) {
       if (skipping) skipping = false
       else {
         const kind = feed + 1 - from > maxBytes ? 'long' : 'whole'

@@ -19,12 +19,7 @@ export interface AlarmFacts extends SourceFacts {
 
 /** The operations on an alarm other than `acknowledge`, which depends on its recipients. */
 export type AlarmOperation =
-  | 'remind'
-  | 'cancelAlarm'
-  | 'clearAlarm'
-  | 'handBackAlarm'
-  | 'escalateAlarm'
-  | 'markSafe'
+  'remind' | 'cancelAlarm' | 'clearAlarm' | 'handBackAlarm' | 'escalateAlarm' | 'markSafe'
 
 const badRequest = (text: NodeText): Refusal => ({ code: 'bad-request', text })
 

@@ -38,7 +38,7 @@ export function readNotification({ tag, content }: Element): Notification {
   // The request id, error status and error index.
   if (v1 === undefined) for (let field = 0; field < 3; field++) reader.integer()
   const all: Varbind[] = []
-  for (const list = reader.isDone ? reader : reader.sequence(); !list.isDone; ) {
+  for (const list = reader.isDone ? reader : reader.sequence(); !list.isDone;) {
     const varbind = list.sequence()
     all.push({ oid: varbind.oid(), ...varbind.next() })
   }

@@ -76,7 +76,7 @@ export class Matcher {
     if ((name !== 'before' && name !== 'after') || phrase === undefined) return undefined
     const text = this.#text
     const values = new Set<string>()
-    for (let found = this.#find(phrase); found !== null && values.size < 2; ) {
+    for (let found = this.#find(phrase); found !== null && values.size < 2;) {
       const lineEnd = (text.indexOf('\n', found.end) + 1 || text.length + 1) - 1
       const lineStart = text.lastIndexOf('\n', found.start) + 1
       // A process ID in a syslog tag changes when the sender restarts.

@@ -75,7 +75,7 @@ export class RoutingWatch implements BoardListener {
     if (isLeader && this.#wasLeader === false)
       for (const current of liveAlarms.open.values()) this.#record(current, undefined)
     this.#wasLeader = isLeader
-    for (let examined = 0; examined < watchLimits.examined; ) {
+    for (let examined = 0; examined < watchLimits.examined;) {
       const moment = this.#moments.shift()
       if (moment === undefined) return
       const { alarm, recipients, acknowledged } = moment.current

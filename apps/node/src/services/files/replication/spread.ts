@@ -29,7 +29,7 @@ export async function spread({ takers, needed, isWanted, now, pause }: SpreadOpt
   const hindrances = new Map<string, string>()
   let isOver = false
   const has = async ({ name, take }: Taker): Promise<void> => {
-    for (let giveUpAt = now() + patienceMs; now() < giveUpAt && !isOver && isWanted(); )
+    for (let giveUpAt = now() + patienceMs; now() < giveUpAt && !isOver && isWanted();)
       try {
         const isWhole = await take(Math.max(1, Math.ceil(giveUpAt - now())))
         hindrances.delete(name)

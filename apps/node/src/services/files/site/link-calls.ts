@@ -87,7 +87,7 @@ export class FileCall implements Disposable {
 
   /** The next `bytes` bytes, in chunks that the caller owns. */
   async *content(bytes: number): AsyncGenerator<Buffer> {
-    for (let left = bytes; left > 0; ) {
+    for (let left = bytes; left > 0;) {
       if (this.#unread.length === 0) await this.#more()
       const chunk = Buffer.from(this.#take(left))
       left -= chunk.length

@@ -24,7 +24,7 @@ export async function replaceWithHead(path: string, head: Uint8Array, signal?: A
     await using target = await open(temporary, 'wx', 0o600)
     await target.writeFile(head)
     const chunk = Buffer.allocUnsafeSlow(Math.min(chunkBytes, size))
-    for (let at = head.length; ; ) {
+    for (let at = head.length; ;) {
       signal?.throwIfAborted()
       const { bytesRead } = await source.read(chunk, 0, chunk.length, at)
       await target.writeFile(chunk.subarray(0, bytesRead))

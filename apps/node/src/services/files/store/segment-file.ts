@@ -340,7 +340,7 @@ export class SegmentFile {
 
 export function readExactly(fd: number, position: number, length: number): Buffer {
   const buffer = Buffer.allocUnsafeSlow(length)
-  for (let at = 0; at < length; ) {
+  for (let at = 0; at < length;) {
     const bytesRead = readSync(fd, buffer, at, length - at, position + at)
     if (bytesRead === 0) throw cutOff()
     at += bytesRead

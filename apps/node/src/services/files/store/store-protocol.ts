@@ -23,9 +23,7 @@ export interface FileSize {
 
 /** `moved`: the upload stands elsewhere, at `offset` · `full`: the disk has no room · `unknown`: there is no such upload. */
 export type Appended =
-  | { offset: number }
-  | { refused: 'moved'; offset: number }
-  | { refused: 'full' | 'unknown' }
+  { offset: number } | { refused: 'moved'; offset: number } | { refused: 'full' | 'unknown' }
 
 export type StoreCalls = {
   /** Stores a file that came in one piece among the files. */

@@ -86,7 +86,7 @@ export class EntryImport {
 
   async run(): Promise<void> {
     const { staged, onProgress, pause } = this.#run
-    for (let position = 0; position < staged.totals.entries; ) {
+    for (let position = 0; position < staged.totals.entries;) {
       const entries = staged.entries(position, entriesPerCommand)
       for (const entry of entries) {
         const plan = this.#channels[entry.channel]

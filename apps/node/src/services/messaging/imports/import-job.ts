@@ -116,7 +116,7 @@ function warnOfDiskSpace({ demandRoom }: JobOptions, bytes: number, report: Impo
 
 /** They come last, so that many of them cannot push the renamed people and channels out of the report. */
 async function copyNotes({ staged, report, pause }: ImportRun): Promise<void> {
-  for (let notes = staged.notes(0, notesPerPage); notes.length > 0; ) {
+  for (let notes = staged.notes(0, notesPerPage); notes.length > 0;) {
     for (const { outcome, subject, reason, line } of notes) report.add(outcome, subject, reason, line)
     await pause()
     notes = staged.notes(notes.at(-1)?.position ?? Infinity, notesPerPage)

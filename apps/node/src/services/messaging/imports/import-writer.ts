@@ -81,7 +81,7 @@ async function copyContent(
   if (source === null) return false
   const parts = inParts(source, size + 1)
   try {
-    for (let from = 0; ; ) {
+    for (let from = 0; ;) {
       signal.throwIfAborted()
       const part = await parts.next().catch(() => null)
       if (part === null || part.done) return part !== null && from === size

@@ -53,7 +53,7 @@ export class MessageMatching {
         .filter(({ key }) => channelNos.includes(channelNoOf(key)))
         .map((row) => [row.clientId, row]),
     )
-    for (const clientId of [...free.keys()]) for (let part = 1; free.delete(partKey(clientId, part)); ) part++
+    for (const clientId of [...free.keys()]) for (let part = 1; free.delete(partKey(clientId, part));) part++
 
     const take = (message: StagedMessage, fits: (row: StoredRow) => boolean): boolean => {
       const own = free.get(message.key)

@@ -34,14 +34,7 @@ const NONCES_MAX = 256
 const NONCE_BYTES = 16
 
 export type DropReason =
-  | DecodeFailure
-  | 'rate'
-  | 'own'
-  | 'duplicate'
-  | 'replayed'
-  | 'stale'
-  | 'source'
-  | 'full'
+  DecodeFailure | 'rate' | 'own' | 'duplicate' | 'replayed' | 'stale' | 'source' | 'full'
 export type DropCounters = Record<DropReason, number>
 
 export type Received =

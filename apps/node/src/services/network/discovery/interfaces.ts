@@ -9,14 +9,7 @@ export type InterfaceAddress = { address: string; cidr: string; family: 'IPv4' |
 
 /** Why an interface is or is not announced on; stable, for programs. `reason` says the same for people. */
 export type InterfaceCode =
-  | 'lan'
-  | 'named'
-  | 'not-named'
-  | 'loopback'
-  | 'virtual'
-  | 'public'
-  | 'no-address'
-  | 'missing'
+  'lan' | 'named' | 'not-named' | 'loopback' | 'virtual' | 'public' | 'no-address' | 'missing'
 
 /** One row of the table that Settings and `doctor` show. */
 export type InterfaceDecision = {

@@ -6,14 +6,7 @@ import type { Text } from '@holdfast/api/contract/text-fields'
  * `unsigned` · `forged`: its signature is not the facility's.
  */
 export type BackupFault =
-  | 'altered'
-  | 'cut-off'
-  | 'not-a-backup'
-  | 'newer'
-  | 'wrong-key'
-  | 'unsound'
-  | 'unsigned'
-  | 'forged'
+  'altered' | 'cut-off' | 'not-a-backup' | 'newer' | 'wrong-key' | 'unsound' | 'unsigned' | 'forged'
 
 /** A backup file that cannot be used; the message is one line that names the file, what is wrong, and what to do. */
 export class BackupError extends TextError {

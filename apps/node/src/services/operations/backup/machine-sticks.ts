@@ -148,7 +148,7 @@ export class MachineSticks {
       await using source = await open(join(folder, file), 'r')
       const { size } = await source.stat()
       const chunk = Buffer.alloc(uploadChunkBytes)
-      for (let offset = 0; offset < size; ) {
+      for (let offset = 0; offset < size;) {
         const { bytesRead } = await source.read(chunk, 0, chunk.length, offset)
         if (bytesRead === 0)
           throw new StickError('The backup could not be read completely from the USB stick.')

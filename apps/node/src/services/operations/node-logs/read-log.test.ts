@@ -43,7 +43,7 @@ test('cursors yield each line once across rotation, and only the newest files ar
   expect(stats.map(({ size, mode }) => [size <= 300, mode & 0o777])).toEqual(Array(3).fill([true, 0o600]))
 
   const paged: string[] = []
-  for (let before: number | null | undefined; before !== null; ) {
+  for (let before: number | null | undefined; before !== null;) {
     const page = await read({ before, limit: 3 })
     paged.unshift(...messages(page))
     before = page.older

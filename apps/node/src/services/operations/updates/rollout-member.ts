@@ -149,7 +149,7 @@ export class RolloutMember {
     if (store.fetched === null && store.bytes === whole && (await this.#isHere(bundle))) return
     // What a fetch that was cut off left is a beginning; anything else here is not.
     const there = () => (store.fetched === bundle && store.bytes <= whole ? store.bytes : 0)
-    for (let at = there(), failures = 0; at < whole; ) {
+    for (let at = there(), failures = 0; at < whole;) {
       if (this.#stopped) return
       try {
         const answer = await this.#o.nodeCalls.call(partCall, from, { bundle, offset: at })

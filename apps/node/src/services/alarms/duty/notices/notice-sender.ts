@@ -59,7 +59,7 @@ export class NoticeSender {
     for (const { personNo, clientId } of remoteCore?.state.waiting ? await remoteCore.pending() : [])
       if (personNo === senderNo && clientId.startsWith(prefix)) add(clientId)
     // 1 index lookup per person, however many notices they have.
-    for (let before = `${prefix}~`; ; ) {
+    for (let before = `${prefix}~`; ;) {
       const row = prepared(db, previousIdSql).get(senderNo, prefix, before) as
         | { clientId: string }
         | undefined

@@ -34,7 +34,7 @@ export async function readHistory(
   const isRow = (alarm: Alarm) => !hasReturned(rows, alarm) && isListed(alarm)
   const found: Alarm[] = []
   let from: AlarmCursor | undefined = placeOf(before)
-  for (let scanned = 0; from && found.length <= limit && scanned < historyLimits.scannedRows; ) {
+  for (let scanned = 0; from && found.length <= limit && scanned < historyLimits.scannedRows;) {
     if (scanned > 0) await nextTurn()
     const count = scanned === 0 ? limit + 1 : historyLimits.batchRows
     const start: AlarmCursor = from

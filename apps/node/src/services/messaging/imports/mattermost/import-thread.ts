@@ -8,8 +8,7 @@ import { readExport } from './read-export.ts'
 
 export type ImportTask = Pick<StageOptions, 'file' | 'folder'>
 export type FromImportThread =
-  | ({ t: 'progress' } & StageProgress)
-  | { t: 'refused'; code: ErrorCode; message: string }
+  ({ t: 'progress' } & StageProgress) | { t: 'refused'; code: ErrorCode; message: string }
 
 const diskFull = 'The disk of the node is full. Free some space, then start the import again.'
 

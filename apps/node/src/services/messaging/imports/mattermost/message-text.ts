@@ -96,7 +96,7 @@ export function splitText(text: string): string[] {
   if (text.length * 3 <= limits.bodyBytes) return text === '' ? [] : [text]
   const parts: string[] = []
   const room = new Uint8Array(limits.bodyBytes)
-  for (let rest = text; rest !== ''; ) {
+  for (let rest = text; rest !== '';) {
     let part = rest.slice(0, new TextEncoder().encodeInto(rest.slice(0, room.length + 1), room).read)
     if (part.length < rest.length) {
       const end = [part.lastIndexOf('\n'), part.lastIndexOf(' ')].find((index) => index > part.length / 2)

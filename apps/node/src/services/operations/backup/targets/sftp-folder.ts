@@ -122,7 +122,7 @@ export class SftpFolder implements RemoteFolder {
       return packet.subarray(0, filled)
     }
     try {
-      for (let at = 0; at < bytes; ) {
+      for (let at = 0; at < bytes;) {
         const reads: Promise<Buffer>[] = []
         for (const end = Math.min(bytes, at + targetLimits.chunkBytes); at < end; at += packetBytes)
           reads.push(readPacket(at))

@@ -94,7 +94,7 @@ export class BundleArchive {
     if (from === null) throw missingBundle()
     const partial = join(this.#folder, `${file}.part`)
     mustHaveRoom(bytes - bytesOf(partial), freeBytesAt(paths.node))
-    for (let offset = bytesOf(partial); offset < bytes; ) {
+    for (let offset = bytesOf(partial); offset < bytes;) {
       signal.throwIfAborted()
       const data = Buffer.from((await nodeCalls.call(partCall, from, { file, offset })).data, 'base64')
       if (data.length === 0) throw missingBundle()

@@ -144,7 +144,7 @@ export class SiteUpdater implements Part {
     const { paths, freeBytes = () => freeBytesAt(paths.node) } = this.#o
     const chunks: AsyncIterator<Buffer> = stream[Symbol.asyncIterator]()
     try {
-      for (let offset = this.#store.bytes; offset < bytes; ) {
+      for (let offset = this.#store.bytes; offset < bytes;) {
         // The rest of the bundle and the updater's copy must fit, and must leave space for messages.
         mustHaveRoom(2 * bytes - offset, freeBytes())
         const next = await chunks.next().catch(() => null)
