@@ -24,3 +24,7 @@ test('a Latin-1 escape is a character, and a GUID or SID is binary', () => {
     filters: [{ filter: { value: Buffer.from('c3a4ff61', 'hex') } }],
   })
 })
+
+test.each(['(&(ou=a)(ou=b)', '(!(ou=a)', '(ou=a', '(ou=a))', '(ou=\\4)'])('%s is refused', (text) => {
+  expect(() => parse(text)).toThrow('userFilter: is not a valid LDAP filter')
+})

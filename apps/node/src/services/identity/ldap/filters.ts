@@ -7,7 +7,6 @@ import {
   EqualityFilter,
   type Filter,
   FilterParser,
-  NotFilter,
   OrFilter,
   PresenceFilter,
   SubstringFilter,
@@ -23,40 +22,25 @@ export const contains = (attribute: string, text: string): Filter =>
 
 /** @throws HoldfastError `bad-request` for invalid syntax */
 export function configuredFilter(config: LdapConfig, field: 'userFilter' | 'groupFilter'): Filter {
-  const text = config[field]
   try {
-    // The parser accepts some filters with a missing closing parenthesis.
-    if (text.split('(').length === text.split(')').length)
-      return withBinaryValues(FilterParser.parseString(decodeEscapes(text)))
-  } catch {}
-  throw new HoldfastError(
-    'bad-request',
-    `${field}: is not a valid LDAP filter; check the parentheses and escapes`,
-  )
+    return FilterParser.parseString(decodeLatin1(config[field]))
+  } catch {
+    throw new HoldfastError(
+      'bad-request',
+      `${field}: is not a valid LDAP filter; check the parentheses and escapes`,
+    )
+  }
 }
 
 const isBinary = (attribute: string): boolean => /(guid|sid|sidhistory)$/i.test(attribute)
 
-/**
- * Escapes are the octets of UTF-8 (RFC 4515, section 3), but ldapts makes each one a character. Octets that are not UTF-8 are
- * left to it, and so count as Latin-1. ASCII stays escaped, because it may be filter syntax.
- */
-const decodeEscapes = (text: string): string =>
+/** Escapes are the octets of UTF-8 (RFC 4515, section 3). In a text attribute, octets that are not UTF-8 count as Latin-1. */
+const decodeLatin1 = (text: string): string =>
   text.replace(/(?<=\()([^()=]*)=[^()]*/g, (item, attribute: string) =>
     isBinary(attribute)
       ? item
       : item.replace(/(?:\\[89a-f][\da-f])+/gi, (escapes) => {
           const octets = Buffer.from(escapes.replaceAll('\\', ''), 'hex')
-          return isUtf8(octets) ? String(octets) : escapes
+          return isUtf8(octets) ? escapes : octets.toString('latin1')
         }),
   )
-
-/** Sends GUIDs and SIDs as the octets that their escapes name. */
-function withBinaryValues(filter: Filter): Filter {
-  if (filter instanceof AndFilter) return allOf(...filter.filters.map(withBinaryValues))
-  if (filter instanceof OrFilter) return anyOf(filter.filters.map(withBinaryValues))
-  if (filter instanceof NotFilter) return new NotFilter({ filter: withBinaryValues(filter.filter) })
-  return filter instanceof EqualityFilter && isBinary(filter.attribute)
-    ? equals(filter.attribute, Buffer.from(String(filter.value), 'latin1'))
-    : filter
-}
