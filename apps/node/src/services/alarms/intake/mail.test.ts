@@ -104,7 +104,8 @@ test.each([
   [['hot\n.\nQUIT\n'], 'hot'],
   [['hot\r\n.\nQUIT\n'], 'hot'],
   [['hot\n', '.', '\r', '\n', 'QUIT\n'], 'hot'],
-  [['hot\n..5 bar\n.\n', 'QUIT\n'], 'hot\n.5 bar'],
+  [['hot\n..5 bar\n.\n', 'QUIT\n'], 'hot\r\n.5 bar'],
+  [['hot\n.', '.', '.', '5 bar\n.\n', 'QUIT\n'], 'hot\r\n..5 bar'],
   [['hot\n.\nstop it\r\n.\r\nQUIT\r\n'], 'hot\n.\nstop it'],
 ])('the mail %j with bare line feeds is accepted whole', async (chunks, expected) => {
   const mails: string[] = []
@@ -126,4 +127,19 @@ test.each([
   expect(await readText(socket)).toMatch(/\n354 .*\r\n250 /)
   await new Promise<void>((resolve) => server.close(resolve))
   expect(mails).toEqual([expected])
+})
+
+test('a command that begins before the greeting and ends after it is accepted', async () => {
+  const server = new DeviceSmtpServer(
+    { disabledCommands: ['STARTTLS'], disableReverseLookup: true },
+    () => {},
+    boundaryOf,
+  )
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const socket = connect((server.server.address() as AddressInfo).port, '127.0.0.1')
+  socket.write('HELO ups')
+  await once(socket, 'readable')
+  socket.write('\r\nQUIT\r\n')
+  expect((await readText(socket)).match(/^\d+/gm)).toEqual(['220', '250', '221'])
+  await new Promise<void>((resolve) => server.close(resolve))
 })

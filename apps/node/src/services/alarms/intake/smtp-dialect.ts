@@ -17,6 +17,8 @@ const challenges: Record<string, string[]> = {
 
 /** A dot between bare line feeds ends the mail only before a pause or a command: clients that send a Unix file do not escape it in the text. */
 const endOfData = /\r?\n\.\r?\n(?=$|(?:QUIT|RSET|NOOP)\s|MAIL FROM)/gi
+/** The library removes an escaping dot only after CRLF. */
+const dotAfterBareLineFeed = /(?<!\r)\n\.\./g
 
 type OnRefusal = (address: string, code: number, text: string) => void
 type BoundaryOf = (socket: Socket) => ErrorBoundary
@@ -44,7 +46,7 @@ export class DeviceSmtpServer extends SMTPServer {
 class DeviceConnection extends SMTPConnection {
   readonly #onRefusal: OnRefusal
   readonly #boundary: ErrorBoundary
-  /** Runs a command that arrived before the greeting. */
+  /** Passes on the input that arrived before the greeting. */
   #early: (() => void) | null = null
 
   constructor(server: SMTPServer, socket: Socket, onRefusal: OnRefusal, boundary: ErrorBoundary) {
@@ -53,21 +55,27 @@ class DeviceConnection extends SMTPConnection {
     this.#onRefusal = onRefusal
   }
 
-  override send(code: number, data?: string | string[] | null, context?: string | false): void {
+  override send(...reply: Parameters<SMTPConnection['send']>): void {
+    const [code, data] = reply
     if (code >= 400) this.#onRefusal(this.remoteAddress, code, String(data))
-    super.send(code, data, context)
+    super.send(...reply)
   }
 
   override _createParser() {
     const parser = super._createParser()
     const write = parser._write.bind(parser)
     const writeMended: typeof write = (chunk: Buffer, encoding, next) => {
+      if (!this._ready) {
+        this.#early = () => parser._write(chunk, encoding, next)
+        return
+      }
       if (!parser._dataMode) return write(chunk, encoding, next)
       // The parser holds back 4 bytes, which may begin the end marker.
       const data = Buffer.concat([parser._lastBytes || Buffer.alloc(0), chunk]).toString('latin1')
       parser._lastBytes = false
       const isEmpty = parser._atDataStart && data === '.\n'
-      write(Buffer.from(isEmpty ? '.\r\n' : data.replace(endOfData, '\r\n.\r\n'), 'latin1'), encoding, next)
+      const mended = data.replace(endOfData, '\r\n.\r\n').replace(dotAfterBareLineFeed, '\r\n..')
+      write(Buffer.from(isEmpty ? '.\r\n' : mended, 'latin1'), encoding, next)
     }
     parser._write = (...chunk) => this.#boundary.run(() => writeMended(...chunk))
     return parser
@@ -75,14 +83,11 @@ class DeviceConnection extends SMTPConnection {
 
   override _sendGreeting(): void {
     super._sendGreeting()
-    this.#early?.()
+    // The library becomes ready after this call.
+    queueMicrotask(() => this.#early?.())
   }
 
   override _onCommand(command: Buffer, callback?: () => void): void {
-    if (!this._ready) {
-      this.#early = () => this._onCommand(command, callback)
-      return
-    }
     // HELO is optional, and its argument may be anything.
     this.hostNameAppearsAs ||= 'device'
     const [hello] = /^(?:HELO|EHLO)\b/i.exec(command.toString()) ?? []
