@@ -19,8 +19,16 @@ const constraints = {
 } as const
 
 export function describeSchema(schema: z.ZodType): Item {
-  const json = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' })
+  const json = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any', override: keepFlags })
   return optional(describe(json), schema.safeParse(undefined).success)
+}
+
+/** JSON Schema has no flags. Each release has its own zod, which drops `i` or spells it out. */
+const keepFlags: z.core.ToJSONSchemaParams['override'] = ({ zodSchema, jsonSchema }) => {
+  for (const { _zod } of zodSchema._zod.def.checks ?? []) {
+    const { pattern } = _zod.def as { pattern?: RegExp }
+    if (pattern?.ignoreCase) jsonSchema.pattern = `(?i)${pattern.source}`
+  }
 }
 
 function describe(schema: Schema | boolean): Item {
