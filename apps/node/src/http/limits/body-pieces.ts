@@ -4,7 +4,7 @@ import { httpBounds } from './bounds.ts'
 
 /**
  * A request whose body comes in few pieces, however it was sent. Each piece costs some 400 bytes while it is kept, and budgets count
- * content only: 1 MB in chunks of one byte would take 400 MB. So small pieces are joined, and a flood of tiny ones is cut.
+ * content only: 1 MB in TLS records of one byte would take 400 MB. So small pieces are joined, and a flood of tiny ones is cut.
  */
 export class JoinedRequest extends IncomingMessage {
   #pieces = 0

@@ -174,18 +174,22 @@ test('a request without a host is refused', async () => {
 const chunkedLogin = (...headers: string[]): string =>
   head('POST /trpc/auth.login', 'Content-Type: application/json', 'Transfer-Encoding: chunked', ...headers)
 
-const chunksOf = (text: string, bytes: number): string =>
-  `${text.replaceAll(new RegExp(`.{1,${bytes}}`, 'g'), (part) => `${part.length.toString(16)}\r\n${part}\r\n`)}0\r\n\r\n`
+const chunksOf = (text: string, bytes: number): string[] =>
+  [...(text.match(new RegExp(`.{1,${bytes}}`, 'g')) ?? []), ''].map(
+    (part) => `${part.length.toString(16)}\r\n${part}\r\n`,
+  )
 
 test('regression: a body in tiny chunks is cut; a short one is taken, and a long one in small chunks', async () => {
   await using server = await startHttp()
   const statusOf = async (bodyBytes: number, chunkBytes: number) => {
     const body = JSON.stringify({ name: 'ada', password: 'correct-horse' }).padStart(bodyBytes)
     const socket = await server.connectTls()
-    socket.write(
-      chunkedLogin(`Authorization: Bearer ${testToken}`, 'Connection: close') + chunksOf(body, chunkBytes),
-    )
-    return (await readAll(socket)).split(' ')[1] ?? 'cut'
+    const answer = readAll(socket)
+    socket.write(chunkedLogin(`Authorization: Bearer ${testToken}`, 'Connection: close'))
+    // Node joins the chunks of one TLS record, so each gets its own.
+    for (const chunk of chunksOf(body, chunkBytes))
+      if (socket.writable) await new Promise((written) => socket.write(chunk, written))
+    return (await answer).split(' ')[1] ?? 'cut'
   }
   const statuses = [await statusOf(100_000, 1), await statusOf(1000, 1), await statusOf(500_000, 20)]
   expect(statuses).toEqual(['cut', '200', '200'])

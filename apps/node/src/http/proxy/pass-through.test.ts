@@ -22,7 +22,7 @@ test('a relay spreads clients over the nodes that take them, and each stays with
     server.removeAllListeners('connection')
     server.on('connection', (socket) => {
       socket.once('readable', () => {
-        const first = socket.read() as Buffer
+        const first = socket.read(socket.readableLength) as Buffer
         const isHandedOn = first.subarray(0, 4).equals(Buffer.from('0d0a0d0a', 'hex'))
         socket.unshift(isHandedOn ? first.subarray(16 + first.readUInt16BE(14)) : first)
         take?.call(server, socket)

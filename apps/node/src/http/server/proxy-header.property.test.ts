@@ -32,7 +32,9 @@ async function outcome(bytes: Buffer, at: readonly number[]) {
     await turn()
   }
   if (stream.destroyed) return 'refused'
-  const result = isAccepted ? { address: clientAddress(socket), rest: stream.read() } : 'incomplete'
+  const result = isAccepted
+    ? { address: clientAddress(socket), rest: stream.read(stream.readableLength) }
+    : 'incomplete'
   await once(stream.destroy(), 'close')
   return result
 }
