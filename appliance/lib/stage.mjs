@@ -41,8 +41,9 @@ const nativePackages = [
  * @param {number} options.epochSeconds time of every file, so that two trees are alike
  * @param {string | null} [options.etcd] path of the etcd binary to take in
  * @param {boolean} [options.units] whether the systemd units come too
+ * @param {boolean} [options.strip] whether Node loses its debugging symbols, which are a fifth of its size; needs binutils
  */
-export async function stage({ to, epochSeconds, etcd = null, units = true }) {
+export async function stage({ to, epochSeconds, etcd = null, units = true, strip = true }) {
   rmSync(to, { recursive: true, force: true })
   const into = (path) => {
     mkdirSync(dirname(join(to, path)), { recursive: true })
@@ -64,6 +65,7 @@ export async function stage({ to, epochSeconds, etcd = null, units = true }) {
       cpSync(join(from, file), into(`${product}/app/node_modules/${name}/${file}`), { recursive: true })
   }
   cpSync(pinnedNode, into(`${product}/node/bin/node`))
+  if (strip) await must('strip', [into(`${product}/node/bin/node`)], { advice: 'check the free disk space' })
   // Every supported browser accepts Brotli. The gzip copies serve a checkout until its Brotli copies are built.
   const filter = (path) => !path.endsWith('.gz')
   cpSync(join(root, 'apps/admin/out'), into(`${product}/ui`), { recursive: true, filter })

@@ -17,6 +17,7 @@ try {
       epochSeconds: Math.floor(Date.now() / 1000),
       etcd,
       units: false,
+      strip: false,
     }),
   )
 } catch (error) {

@@ -107,6 +107,7 @@ const programs = [
   { program: 'conntrack', package: 'conntrack', runners: ['kubelet'] },
   { program: '/usr/share/doc/busybox-static', package: 'busybox-static', runners: ['kubelet'] },
   { program: 'mandoc', package: 'mandoc', runners: ['integration'] },
+  { program: 'strip', package: 'binutils', runners: ['image', 'deb', 'oci', 'integration', 'packages'] },
   { program: 'patchelf', package: 'patchelf', runners: ['deb', 'integration', 'packages'] },
   { program: 'mmdebstrap', package: 'mmdebstrap', runners: ['image', 'oci', 'integration', 'packages'] },
   {
