@@ -26,7 +26,7 @@ const integrationWorkers = Math.ceil(1.5 * cores)
 const execArgv = ['--wasm-wrapper-tiering-budget=1000000000']
 /**
  * X509Certificate.toLegacyObject(), by which vitest shows a certificate, breaks node:tls for the rest of the process when
- * it comes first (Node 24.24).
+ * it comes first (Node 26.15).
  */
 const tlsFirst = '--import=node:tls'
 /** Most test code runs too briefly to repay the optimizing compiler, and early or parallel collections cost processor time. */

@@ -24,7 +24,7 @@ const guarded =
 /** Methods of the UI and its libraries that share a name with a newer API. */
 const namesakes = ['.bytes', '.isValid', '.login', '.resize', '.watch']
 /** The layout works without these. */
-const cosmetic = /^(break-after|cursor|resize|scrollbar-|overflow-anchor|text-wrap|@property)/
+const cosmetic = /^(break-after|cursor|resize|scrollbar-|overflow-anchor|text-wrap|@property|@starting-style)/
 const isPatternFly = (selector: string) =>
   selector.includes('.pf-') && !/\.hf-|\.[\w-]{6,7}_[a-z]/.test(selector)
 
