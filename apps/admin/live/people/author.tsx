@@ -49,13 +49,15 @@ export function Disc({ author, url, small = false, large = false }: DiscProps & 
   const disc = useRef<HTMLSpanElement>(null)
   const src = usePicture(url ?? '', disc)
   const size = small ? css.discSmall : large ? css.discLarge : ''
+  const hasPicture = src && src !== failedUrl
   return (
-    <span ref={disc} aria-hidden="true" className={`${css.disc} ${css[`hue${hue(author.id)}`]} ${size}`}>
-      {!src || src === failedUrl ? (
-        initials(author.displayName)
-      ) : (
-        <img src={src} alt="" onError={() => setFailedUrl(src)} />
-      )}
+    <span
+      ref={disc}
+      aria-hidden="true"
+      className={`${css.disc} ${css[`hue${hue(author.id)}`]} ${size}`}
+      data-initials={hasPicture ? undefined : initials(author.displayName)}
+    >
+      {hasPicture && <img src={src} alt="" onError={() => setFailedUrl(src)} />}
     </span>
   )
 }
@@ -64,7 +66,7 @@ export function Disc({ author, url, small = false, large = false }: DiscProps & 
 export const ChannelDisc = ({ id, name }: { id: string; name: string }) => (
   <span
     aria-hidden="true"
-    className={`${css.disc} ${css[`hue${hue(id)}`]}`}
+    className={`${css.disc} ${css.discChannel} ${css[`hue${hue(id)}`]}`}
     data-initials={initials(name.replace(/[-_.]+/g, ' '))}
   />
 )

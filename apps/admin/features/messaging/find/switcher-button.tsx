@@ -56,7 +56,7 @@ export function SwitcherButton({ openChannel, onOpen }: SwitcherButtonProps) {
         <span>
           <Trans>Search</Trans>
         </span>
-        <kbd>{/Mac|iPad/.test(navigator.userAgent) ? '⌘K' : t`Ctrl+K`}</kbd>
+        <kbd data-keys={/Mac|iPad/.test(navigator.userAgent) ? '⌘K' : t`Ctrl+K`} />
       </button>
       {/* On a narrow screen the sidebar is hidden, and a dialog inside it would be too. */}
       {isOpen &&
