@@ -105,9 +105,10 @@ test('all three are updated while people write; no message is lost, doubled or r
 })
 
 test('a version that does not serve is tried on one machine only, which goes back by itself', async () => {
-  const bundle = await release(releases.second, '--broken')
+  // The daemons of a test release still report the product's version, so `second` would be too far ahead of them.
+  const bundle = await release(releases.nextPatch, '--broken')
   const { code, stdout } = await first().machine.run(['holdfast', 'update', 'cluster', bundle])
-  expect(stdout).toMatch(/Stopped after 0 of 3 nodes: kaldvik-\d: .*the service is failed/)
+  expect(stdout).toMatch(/Stopped after 0 of 3 nodes: kaldvik-\d: .*the service failed to start \d+ times/)
   expect(code).toBe(1)
   expect(await versions()).toEqual([releases.next, releases.next, releases.next])
   await whole()

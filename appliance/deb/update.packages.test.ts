@@ -100,7 +100,7 @@ test('older, foreign, cut and changed bundles are refused with the reason, and n
 test('a version that does not serve is rolled back by itself, with the package that was kept', async () => {
   const bundle = await release(releases.second, '--broken')
   const { code, stdout } = await machine.run(['holdfast', 'update', 'install', bundle])
-  expect(stdout).toMatch(pattern`^${releases.second} was rolled back: the service is failed`)
+  expect(stdout).toMatch(pattern`^${releases.second} was rolled back: the service failed to start \d+ times`)
   expect(code).toBe(1)
   expect(await node.installed()).toBe(releases.next)
   await node.serves()

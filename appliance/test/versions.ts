@@ -13,6 +13,8 @@ export const releases = {
   between: `${major}.${minor}.${patch + 1}`,
   /** 1.5.0 */
   next: minorRelease(1),
+  /** 1.5.1 */
+  nextPatch: `${major}.${minor + 1}.1`,
   /** 1.6.0 */
   second: minorRelease(2),
   /** 1.7.0 */

@@ -70,7 +70,9 @@ export class PackageNode {
     const [state, result, restarts] = ['ActiveState', 'Result', 'NRestarts'].map(
       (key) => new RegExp(`^${key}=(.*)$`, 'm').exec(shown)?.[1],
     )
-    const final = state === 'failed' || Number(restarts) >= maxRestarts
+    if (Number(restarts) >= maxRestarts)
+      return { ready: false, reason: `the service failed to start ${restarts} times`, final: true }
+    const final = state === 'failed'
     return { ready: false, reason: `the service is ${state ?? 'unknown'} (${result ?? 'unknown'})`, final }
   }
 }
