@@ -7,10 +7,10 @@ import {
   type TextValue,
   timeValue,
 } from '@holdfast/api/contract/node-text'
+import { wallClockMs } from '@holdfast/api/contract/time-zone'
 import type { PersonRecord } from '../../../../state/directory.ts'
 import type { DutyRole } from '../../../../state/duty/roles.ts'
 import type { Span } from '../history/spans.ts'
-import { zonedTime } from '../zoned-time.ts'
 
 const textLimits = { names: 5, changes: 5 } as const
 
@@ -18,7 +18,7 @@ type Role = Pick<DutyRole, 'name' | 'timeZone'>
 type Person = Pick<PersonRecord, 'id' | 'displayName'>
 
 const wallTime = (at: number, { timeZone }: Role): string =>
-  zonedTime(at, timeZone).toString().slice(0, 16).replace('T', ' ')
+  new Date(wallClockMs(at, timeZone)).toISOString().slice(0, 16).replace('T', ' ')
 
 export const zonedText = (at: number, role: Role): string => `${wallTime(at, role)} (${role.timeZone})`
 
