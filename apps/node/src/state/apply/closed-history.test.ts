@@ -202,7 +202,7 @@ class Account implements Disposable {
   }
 }
 
-test('regression: whatever who set the password does in the account, they have no way in when its past opens', async () => {
+test('regression: the person who set the password has no access left when the account’s history is unlocked', async () => {
   const step = fc.tuple(fc.constantFrom<Hand>('anna', 'ben'), fc.constantFrom(...steps), fc.boolean())
   await fc.assert(
     fc.property(fc.boolean(), fc.array(step, { minLength: 20, maxLength: 60 }), (hasFactor, all) => {

@@ -89,7 +89,7 @@ describe('the frontier', () => {
     expect(roots[7]).toBe('5dc9da79a70659a9ad559cb701ded9a2ab9d823aad2f4960cfe370eff4604328')
   })
 
-  it('goes on where it was written down, and its copy goes its own way', async () => {
+  it('resumes from its saved state, and a copy is independent', async () => {
     await fc.assert(
       fc.property(anyLeaves, anyLeaves, (before, after) => {
         const frontier = frontierOf(before)

@@ -25,7 +25,7 @@ const facts = fc.record({
 })
 type Facts = Pick<CopyFacts, 'claim' | 'held' | 'upMs' | 'lot'>
 
-test('of two copies exactly one gives way, whichever of them decides', async () => {
+test('of two copies exactly one is fenced, whichever of them decides', async () => {
   await fc.assert(
     fc.property(facts, facts, (one, other) => {
       fc.pre(one.lot !== other.lot)

@@ -149,7 +149,7 @@ const entriesOf = ({ db }: TestMachine, no: number) =>
     .raw()
     .all(no)
 
-test('without a new line, a site gets all that has waited; and what is urgent at home never waits', async () => {
+test('a site gets all queued entries without reconnecting, and urgent messages from the core are never queued', async () => {
   const no = fc.constantFrom(...channels)
   const step = fc.oneof(
     {

@@ -63,7 +63,7 @@ const receiptsOfMembers = (core: TestMachine, machine: TestMachine) =>
       ),
   )
 
-test('after any history, and cuts at any frame, an edge has what home has', async () => {
+test('an edge node converges with the core after any history and a disconnection at any frame', async () => {
   const step = fc.record({
     commands: fc.array(sensibleCommand, { minLength: 1, maxLength: 6 }),
     frames: fc.constantFrom(0, 0, 1, 2, 100),
