@@ -16,7 +16,7 @@ import {
 import { createTRPCOptionsProxy } from '@trpc/tanstack-react-query'
 import { signingKey } from './auth/call-proof.ts'
 import { proofLink } from './auth/proof-link.ts'
-import { afterSignIn, reportSessionEnd } from './auth/session-end.ts'
+import { betweenSignIns, reportSessionEnd } from './auth/session-end.ts'
 import { learnNodeTime } from './clock.ts'
 import { followQueryCache, isKeptCurrent } from './connection/live-cache.ts'
 import { liveLink } from './connection/live-link.ts'
@@ -41,8 +41,7 @@ const pingIntervalMs = 5_000
 const pongTimeoutMs = 3_000
 const reconnectMinMs = 500
 const reconnectMaxMs = 5_000
-/** The longest waits for another tab's sign-in, and then for the node to confirm the new session. */
-const signInWaitMs = 15_000
+/** The longest wait for the node to confirm a session after a refusal. */
 const renewalCheckMs = 5_000
 
 /** Every failure passes here once: it may mean that the node is gone, or that the session is. */
@@ -73,16 +72,15 @@ let rechecking: Promise<Verdict> | null = null
 
 /** Asks again after a refusal, because a tab may have renewed the session. It reports the verdict `ended` itself. */
 export function recheckSession(): Promise<Verdict> {
-  rechecking ??= askOwnNode().finally(() => {
+  const personId = knownSession()?.personId
+  if (personId === undefined) return Promise.resolve('unknown')
+  rechecking ??= betweenSignIns(() => askOwnNode(personId)).finally(() => {
     rechecking = null
   })
   return rechecking
 }
 
-async function askOwnNode(): Promise<Verdict> {
-  const personId = knownSession()?.personId
-  if (personId === undefined) return 'unknown'
-  await afterSignIn(AbortSignal.timeout(signInWaitMs))
+async function askOwnNode(personId: string): Promise<Verdict> {
   try {
     const signal = AbortSignal.timeout(renewalCheckMs)
     const me = (await ownNode.query('auth.me', undefined, { signal })) as Caller

@@ -21,12 +21,20 @@ export function onSessionEnd(listener: Listener): () => void {
 }
 
 const signInLock = 'holdfast sign-in'
+/** A frozen tab does not release its locks, so the work starts without the lock after this time. */
+const lockWaitMs = 15_000
+
+async function withSignInLock<T>(mode: LockMode, work: () => Promise<T>): Promise<T> {
+  let result: Promise<T> | undefined
+  const start = () => (result ??= work())
+  await navigator.locks
+    ?.request(signInLock, { mode, signal: AbortSignal.timeout(lockWaitMs) }, start)
+    .catch(() => {})
+  return await start()
+}
 
 /** A sign-in ends this browser's previous session before the new cookie arrives, so no tab may judge the session meanwhile. */
-export const whileSigningIn = async <T>(signIn: () => Promise<T>): Promise<T> =>
-  await (navigator.locks?.request(signInLock, signIn) ?? signIn())
+export const whileSigningIn = <T>(signIn: () => Promise<T>): Promise<T> => withSignInLock('exclusive', signIn)
 
-/** Resolves when no tab is signing in, or when the signal aborts. */
-export async function afterSignIn(signal: AbortSignal): Promise<void> {
-  await navigator.locks?.request(signInLock, { mode: 'shared', signal }, () => {}).catch(() => {})
-}
+/** No tab signs in until `check` has finished, so its verdict is about the cookie that the browser still has. */
+export const betweenSignIns = <T>(check: () => Promise<T>): Promise<T> => withSignInLock('shared', check)
