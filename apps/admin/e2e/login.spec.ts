@@ -1,4 +1,4 @@
-import type { Page } from '@playwright/test'
+import type { Page, Route } from '@playwright/test'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { owner, startNode } from './node.ts'
@@ -120,6 +120,42 @@ test('a session ended by somebody else leads to the login, with the reason and t
   await expectAccessible(page)
   await enter(page, person.name, person.password)
   await expect(page.getByRole('heading', { name: 'Overview', level: 1 })).toBeVisible()
+})
+
+test('a late refusal does not open the sign-in page a second time', { tag: '@cold' }, async ({
+  page,
+  context,
+  node,
+}) => {
+  const person = await addPerson(node)
+  await signIn(context, node, person)
+  await page.goto(`${node.url}/account`)
+  const slowCall = Promise.withResolvers<Route>()
+  await page.route('**/trpc/auth.changePassword', slowCall.resolve)
+  const refused = Promise.withResolvers<void>()
+  let navigations = 0
+  await page.route('**/login.txt?*', async (route) => {
+    navigations += 1
+    await refused.promise
+    await route.continue()
+  })
+  await page.getByRole('textbox', { name: 'Current password' }).fill(person.password)
+  for (const name of ['New password', 'Confirm password'])
+    await page.getByRole('textbox', { name, exact: true }).fill('a lantern under nine waves')
+  await page.getByRole('button', { name: 'Change password' }).click()
+  const heldCall = await slowCall.promise
+
+  await asOwner(node, (call) => call('people.endSessions', { id: person.id }))
+  await expect.poll(() => navigations).toBeGreaterThan(0)
+  await heldCall.continue()
+  expect((await heldCall.request().response())?.status()).toBe(401)
+  // The refusal makes the page check its session, under this lock.
+  await page.evaluate(() => navigator.locks.request('holdfast sign-in', () => {}))
+  refused.resolve()
+
+  await enter(page, person.name, person.password)
+  await expect(page.getByRole('heading', { name: 'My account', level: 1 })).toBeVisible()
+  expect(navigations).toBe(1)
 })
 
 test('renewing replaces the session in every tab, and signing out ends it without a warning', async ({

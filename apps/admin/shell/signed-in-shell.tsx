@@ -4,7 +4,7 @@ import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { useQuery } from '@tanstack/react-query'
 import { usePathname, useRouter } from 'next/navigation'
-import { type ReactNode, useEffect, useRef, useState, useSyncExternalStore } from 'react'
+import { type ReactNode, useEffect, useEffectEvent, useRef, useState, useSyncExternalStore } from 'react'
 import { LeaveDialog } from '../components/dialogs/leave-dialog.tsx'
 import { FailureAlert } from '../components/failures/failure-alert.tsx'
 import { OtherNodesLinks } from '../components/failures/other-nodes-links.tsx'
@@ -73,29 +73,27 @@ export function SignedInShell({ children }: { children: ReactNode }) {
   const others = me.data?.others.map(({ url }) => url) ?? []
   useFailoverCredential(leaving || others.length === 0 ? null : [me.data?.sessionId, ...others].join())
 
-  useEffect(
-    () =>
-      onSessionEnd((reason) => {
-        setLeaving(true)
-        if (reason === signedOutReason) return
-        openLogin(
-          router,
-          paths.login({
-            next: here(),
-            hasLostAlarms: alarmSession() !== null,
-            ...(reason === 'session-ended' || hadSession.current ? { reason: 'session-ended' } : {}),
-          }),
-        )
+  const hasLeft = useRef(false)
+  const leave = useEffectEvent((reason?: string) => {
+    // Every refused call reports the end. During a late report, `here` can be the sign-in page, which would then lead back to itself.
+    if (hasLeft.current) return
+    hasLeft.current = true
+    setLeaving(true)
+    if (reason === signedOutReason) return
+    const hasEnded = reason === 'session-ended' || (reason !== undefined && hadSession.current)
+    openLogin(
+      router,
+      paths.login({
+        next: here(),
+        hasLostAlarms: alarmSession() !== null,
+        ...(hasEnded && { reason: 'session-ended' }),
       }),
-    [router],
-  )
+    )
+  })
+  useEffect(() => onSessionEnd((reason) => leave(reason)), [])
   // A person who left the login before choosing a password goes through it again.
   const mustChange = me.data?.mustChange === true
-  useEffect(() => {
-    if (!mustChange) return
-    setLeaving(true)
-    router.replace(paths.login({ next: here(), hasLostAlarms: alarmSession() !== null }))
-  }, [mustChange, router])
+  useEffect(() => (mustChange ? leave() : undefined), [mustChange])
   useAccountLanguage(leaving || mustChange ? undefined : me.data)
   // What the last person saw is forgotten once their pages are gone.
   useEffect(() => (leaving ? forgetResults : undefined), [leaving])
