@@ -133,22 +133,22 @@ def name_of(channel):
 class Channels:
     """How far the program is in each channel. `show` gets the entries; what `ready` and `take` return is to be sent."""
 
-    def __init__(self, show, branch, places):
-        self.show, self.branch, self.places = show, branch, places
-        self.names, self.unmarked, self.ids = {}, set(), itertools.count(1)
+    def __init__(self, show, timeline, positions):
+        self.show, self.timeline, self.positions = show, timeline, positions
+        self.names, self.receipts_due, self.ids = {}, set(), itertools.count(1)
 
     def ready(self, ready):
-        """Goes on at a node, which may be behind the last one, or on another branch of the past."""
+        """Resumes at a node, which may be behind the previous one, or on another timeline after a restore."""
         self.heads, self.asked = {}, set()  # newest entries that the node has told of; questions without an answer
         channels, lost = {channel["id"]: channel for channel in ready["channels"]}, {}
-        branch = ready.get("branch", self.branch)
-        if self.branch not in (None, branch) and not ready.get("whole"):
-            for id, place in self.places.items():
+        timeline = ready.get("branch", self.timeline)
+        if self.timeline not in (None, timeline) and not ready.get("whole"):
+            for id, position in self.positions.items():
                 shared = channels[id]["shared"] if id in channels else 0
-                if shared < place:
-                    self.places[id], lost[id] = shared, [shared + 1, place]
-                    self.show({"t": "undone", "channel": id, "from": shared + 1, "to": place})
-        self.branch = branch
+                if shared < position:
+                    self.positions[id], lost[id] = shared, [shared + 1, position]
+                    self.show({"t": "undone", "channel": id, "from": shared + 1, "to": position})
+        self.timeline = timeline
         for channel in channels.values():
             self.know(channel)
         return self.sync(lost)
@@ -157,8 +157,8 @@ class Channels:
         """Begins with what the person has not read, and later where the program was."""
         id = channel["id"]
         self.names[id], self.heads[id] = name_of(channel), max(channel["head"], self.heads.get(id, 0))
-        if channel["delivered"] < self.places.setdefault(id, max(channel["read"], channel["floor"] - 1)):
-            self.unmarked.add(id)
+        if channel["delivered"] < self.positions.setdefault(id, max(channel["read"], channel["floor"] - 1)):
+            self.receipts_due.add(id)
 
     def ask(self, **frame):
         self.asked.add(id := next(self.ids))
@@ -169,7 +169,7 @@ class Channels:
         for start in range(0, len(ids), 1000):
             some = ids[start : start + 1000]
             gone = {id: lost[id] for id in some if id in lost}
-            frames.append(self.ask(t="sync", since={id: self.places[id] for id in some}, lost=gone))
+            frames.append(self.ask(t="sync", since={id: self.positions[id] for id in some}, lost=gone))
         return frames
 
     def take(self, frame):
@@ -179,38 +179,38 @@ class Channels:
                 self.entry(frame)
             case "page" if frame["channel"] in self.heads:
                 id, first = frame["channel"], frame["floor"]
-                if self.places[id] + 1 < first:
-                    self.show({"t": "gap", "channel": id, "from": self.places[id] + 1, "to": first - 1})
-                    self.places[id] = first - 1
+                if self.positions[id] + 1 < first:
+                    self.show({"t": "gap", "channel": id, "from": self.positions[id] + 1, "to": first - 1})
+                    self.positions[id] = first - 1
                 for entry in frame["entries"]:
                     self.entry({"t": "entry"} | entry)
                 self.heads[id] = max(frame["head"], self.heads[id])
             case "resync":
                 return self.sync()
             case "branch":
-                self.branch = frame["branch"]
+                self.timeline = frame["branch"]
             case "channel" if frame["change"] == "removed":
                 self.heads.pop(frame["channel"]["id"], None)
             case "channel":
                 self.know(frame["channel"])
-        behind = [id for id, head in self.heads.items() if self.places[id] < head]
+        behind = [id for id, head in self.heads.items() if self.positions[id] < head]
         if self.asked or not behind:
             return []
-        return [self.ask(t="history", channel=behind[0], after=self.places[behind[0]], limit=200)]
+        return [self.ask(t="history", channel=behind[0], after=self.positions[behind[0]], limit=200)]
 
     def entry(self, entry):
         """Shows the next entry. One that comes early is not kept, but asked for when those before it are there."""
         id, seq = entry["channel"], entry["seq"]
         if id in self.heads:
             self.heads[id] = max(seq, self.heads[id])
-            if seq == self.places[id] + 1:
+            if seq == self.positions[id] + 1:
                 self.show(entry)
-                self.places[id] = seq
-                self.unmarked.add(id)
+                self.positions[id] = seq
+                self.receipts_due.add(id)
 
-    def marks(self):
-        some = [self.unmarked.pop() for _ in range(min(200, len(self.unmarked)))]
-        return [{"t": "mark", "channel": id, "delivered": self.places[id]} for id in some]
+    def receipts(self):
+        some = [self.receipts_due.pop() for _ in range(min(200, len(self.receipts_due)))]
+        return [{"t": "mark", "channel": id, "delivered": self.positions[id]} for id in some]
 
 
 # Connections
@@ -249,7 +249,7 @@ class Link:
 class Client:
     """Stays connected to one of the nodes and does its `jobs` there, until one of them has an answer."""
 
-    branch = None
+    timeline = None
 
     def __init__(self, home):
         self.path = home / "session.json"
@@ -312,8 +312,8 @@ class Client:
                 auth = {"t": "auth", "token": token, "client": "client.py/1"}
                 if self.key:
                     auth["proof"] = proof(self.key, "GET", url, hello["at"] / 1000, token, hello["nonce"])
-                if self.branch:
-                    auth["branch"] = self.branch
+                if self.timeline:
+                    auth["branch"] = self.timeline
                 await link.send([auth])
                 while (frame := await link.receive())["t"] != "ready":
                     pass
@@ -336,7 +336,7 @@ class Client:
         self.stuck.clear() if yes else self.stuck.set()
 
     async def move(self, link):
-        """Goes on at another node when this one can store nothing. Until there is one, this one can still be read."""
+        """Fails over when this node is read-only, and keeps reading from it until another one accepts writes."""
         await self.stuck.wait()
         others = [node for node in self.nodes.values() if node is not link.node]
         return await (self.find(others, quorum=True) if others else asyncio.Future())
@@ -345,21 +345,21 @@ class Client:
 class Tail(Client):
     def __init__(self, home, as_json):
         super().__init__(home)
-        self.json, self.names, self.places = as_json, {}, home / "places.json"
-        self.channels = Channels(self.show, *(json.loads(self.places.read_text()) if self.places.exists() else (None, {})))
+        self.json, self.names, self.positions_file = as_json, {}, home / "places.json"
+        self.channels = Channels(self.show, *(json.loads(self.positions_file.read_text()) if self.positions_file.exists() else (None, {})))
 
     @property
-    def branch(self):
-        return self.channels.branch
+    def timeline(self):
+        return self.channels.timeline
 
     def jobs(self, link):
-        return self.read(link), self.mark(link)
+        return self.read(link), self.send_receipts(link)
 
     async def read(self, link):
         frames = self.channels.ready(link.ready)
         while True:
             if not any(frame["t"] in ("entry", "page") for frame in link.frames):
-                write(self.places, [self.channels.branch, self.channels.places])
+                write(self.positions_file, [self.channels.timeline, self.channels.positions])
             await link.send(frames)
             frame = await self.receive(link)
             if frame["t"] == "error":
@@ -368,10 +368,10 @@ class Tail(Client):
                 await self.learn(link, frame["channel"], frame.get("entries", [frame]))
             frames = self.channels.take(frame)
 
-    async def mark(self, link):
+    async def send_receipts(self, link):
         while True:
             await asyncio.sleep(0.2)
-            await link.send(self.channels.marks())
+            await link.send(self.channels.receipts())
 
     async def learn(self, link, channel, entries):
         """Looks up who wrote: entries have ids of people."""

@@ -91,7 +91,7 @@ class Client:
         self.token, self.tls = token.strip(), ssl.create_default_context(cafile=ca)
         self._state = pathlib.Path(state) if state else None
         kept = json.loads(self._state.read_text()) if self._state and self._state.exists() else {}
-        self._branch, self._places = kept.get("branch"), kept.get("places", {})
+        self._timeline, self._positions = kept.get("branch"), kept.get("places", {})
         self._begins_now, self._names, self._told = begin == "now", {}, None
         self._members_due = time.monotonic()
 
@@ -353,11 +353,11 @@ class Client:
         self._insist(lambda node: self._call(node, "auth.me", {}, "GET"), timeout)
 
     def upload(self, path, timeout=None):
-        """Uploads a file and returns its id, for `files` of `send`. What breaks off goes on where it was."""
-        places = {}
+        """Uploads a file and returns its id, for `files` of `send`. An interrupted upload resumes at its offset."""
+        upload_paths = {}
         with open(path, "rb") as file:
             size = os.fstat(file.fileno()).st_size
-            return self._insist(lambda node: self._upload(node, file, size, places), timeout)
+            return self._insist(lambda node: self._upload(node, file, size, upload_paths), timeout)
 
     def _insist(self, work, timeout):
         """Does it at whichever node can. That node is asked first from then on, so that a dead one delays only one call."""
@@ -392,10 +392,10 @@ class Client:
             self._members_due = time.monotonic() + ANSWER_SECONDS
             log.debug("%s did not list the cluster's members: %s", node, error)
 
-    def _sign_in(self, link, branch=None):
+    def _sign_in(self, link, timeline=None):
         """Returns the frame `ready`, and remembers the cluster members that it lists."""
         link.receive("hello")
-        link.send(_given(t="auth", token=self.token, client="holdfast.py", branch=branch))
+        link.send(_given(t="auth", token=self.token, client="holdfast.py", branch=timeline))
         ready = link.receive("ready")
         self.nodes = self.nodes + [url for url in ready.get("nodes", []) if url not in self.nodes]
         self._members_due = time.monotonic() + MEMBERS_SECONDS
@@ -446,17 +446,17 @@ class Client:
                 refused = _strange(refusal)
             raise refused from None
 
-    def _upload(self, node, file, size, places):
-        """By tus 1.0.0. `places` has the path of the upload at each node that has begun it."""
+    def _upload(self, node, file, size, upload_paths):
+        """Uses tus 1.0.0. `upload_paths` has the path of the upload at each node where it has started."""
         name, part_bytes = os.path.basename(file.name), PART_BYTES
-        if node not in places:
+        if node not in upload_paths:
             kind = mimetypes.guess_type(name)[0] or "application/octet-stream"
             about = {"Upload-Length": size, "Upload-Metadata": f"filename {_base64(name)},filetype {_base64(kind)}"}
-            places[node] = self._transfer(node, "POST", "/files/uploads", about)["Location"]
+            upload_paths[node] = self._transfer(node, "POST", "/files/uploads", about)["Location"]
         try:
-            offset = int(self._transfer(node, "HEAD", places[node], {})["Upload-Offset"])
+            offset = int(self._transfer(node, "HEAD", upload_paths[node], {})["Upload-Offset"])
         except Refused:
-            del places[node]
+            del upload_paths[node]
             raise ConnectionError(f"{node} no longer has the upload") from None
         while True:
             file.seek(offset)
@@ -464,16 +464,16 @@ class Client:
             wanted = min(part_bytes, size - offset)
             part = file.read(wanted)
             if len(part) < wanted:
-                self._transfer(node, "DELETE", places.pop(node), {})
+                self._transfer(node, "DELETE", upload_paths.pop(node), {})
                 raise Refused(f"{name} changed during the upload, and was not sent.", "bad-request")
             try:
-                offset = int(self._transfer(node, "PATCH", places[node], headers, part)["Upload-Offset"])
+                offset = int(self._transfer(node, "PATCH", upload_paths[node], headers, part)["Upload-Offset"])
             except _ProxyLimit:
                 if part_bytes <= SMALLEST_PART_BYTES:
                     raise
                 part_bytes //= 2
             if offset >= size:
-                return places[node].split("/")[-1]
+                return upload_paths[node].split("/")[-1]
 
     def _transfer(self, node, method, path, headers, body=None):
         headers = {"Authorization": f"Bearer {self.token}", "Tus-Resumable": "1.0.0", **{key: str(headers[key]) for key in headers}}
@@ -490,15 +490,15 @@ class Client:
     def _follow(self, node, all):
         """Messages of one connection. Entries of a channel are 1, 2, 3, …; what is missing is asked for."""
         with _Socket(node, self.tls) as link:
-            ready = self._sign_in(link, self._branch)
+            ready = self._sign_in(link, self._timeline)
             me, channels = ready["person"]["id"], {channel["id"]: channel for channel in ready["channels"]}
             groups = ready["person"].get("groups", [])
             self._begin(ready, channels)
             heads, asked, fresh = {id: channel["head"] for id, channel in channels.items()}, False, set()
             while True:
-                behind = [id for id, head in heads.items() if self._places[id] < head]
+                behind = [id for id, head in heads.items() if self._positions[id] < head]
                 if behind and not asked:
-                    link.send({"t": "history", "id": 1, "channel": behind[0], "after": self._places[behind[0]], "limit": 200})
+                    link.send({"t": "history", "id": 1, "channel": behind[0], "after": self._positions[behind[0]], "limit": 200})
                     asked = True
                 frame = link.receive()
                 if frame["t"] == "page":
@@ -506,13 +506,13 @@ class Client:
                     if id not in heads:
                         continue
                     # Retention may have removed what came before.
-                    self._places[id] = max(self._places[id], frame["floor"] - 1)
+                    self._positions[id] = max(self._positions[id], frame["floor"] - 1)
                     heads[id] = max(heads[id], frame["head"])
                 elif frame["t"] == "channel" and frame["change"] == "removed":
                     heads.pop(frame["channel"]["id"], None)
                 elif frame["t"] == "channel":
                     channels[frame["channel"]["id"]] = channel = frame["channel"]
-                    if channel["id"] not in self._places:
+                    if channel["id"] not in self._positions:
                         fresh.add(channel["id"])
                         self._know(channel, has_begun=True)
                         self._save()
@@ -520,7 +520,7 @@ class Client:
                 elif frame["t"] == "groups":
                     groups = frame["groups"]
                 elif frame["t"] == "resync":
-                    link.send({"t": "sync", "since": {id: self._places[id] for id in heads}})
+                    link.send({"t": "sync", "since": {id: self._positions[id] for id in heads}})
                 elif frame["t"] == "error" and frame.get("id") == 1:
                     raise Refused(frame["message"], frame["code"])
                 for entry in frame.get("entries", [frame] if frame["t"] == "entry" else []):
@@ -529,33 +529,33 @@ class Client:
                         continue
                     heads[id] = max(seq, heads[id])
                     if id in fresh and frame["t"] == "entry":  # the head of a new channel may count what comes right after it
-                        self._places[id] = min(self._places[id], seq - 1)
+                        self._positions[id] = min(self._positions[id], seq - 1)
                     fresh.discard(id)
-                    if seq != self._places[id] + 1:
+                    if seq != self._positions[id] + 1:
                         continue
                     if all or (entry["kind"] == "text" and entry["from"] != me and not entry.get("data", {}).get("imported")):
                         yield Message(self, entry, _name(channels[id]), self._sender(node, entry), _mentions(entry, me, groups))
-                    self._places[id] = seq
+                    self._positions[id] = seq
                     self._save()
 
     def _begin(self, ready, channels):
-        """Goes on where it was. On another branch of the past that is the last entry which both have."""
-        branch = ready.get("branch")
-        if self._branch not in (None, branch) and not ready.get("whole"):
-            for id in self._places:
-                self._places[id] = min(self._places[id], channels.get(id, {}).get("shared", 0))
+        """Resumes at the saved positions. After a restore or recovery, it resumes at the last entry that both timelines share."""
+        timeline = ready.get("branch")
+        if self._timeline not in (None, timeline) and not ready.get("whole"):
+            for id in self._positions:
+                self._positions[id] = min(self._positions[id], channels.get(id, {}).get("shared", 0))
         for channel in channels.values():
-            self._know(channel, has_begun=self._branch is not None)
-        self._branch = branch
+            self._know(channel, has_begun=self._timeline is not None)
+        self._timeline = timeline
         self._save()
 
     def _know(self, channel, has_begun):
         """A direct channel that is new to a program which has begun may have been written to while it was away."""
-        place = channel["floor"] - 1
+        position = channel["floor"] - 1
         if self._begins_now:
             is_news = has_begun and channel["kind"] == "direct"
-            place = min(channel["head"], max(place, channel["delivered"])) if is_news else channel["head"]
-        self._places.setdefault(channel["id"], place)
+            position = min(channel["head"], max(position, channel["delivered"])) if is_news else channel["head"]
+        self._positions.setdefault(channel["id"], position)
 
     def _sender(self, node, entry):
         """Entries have the ids of people; the members of the channel have their names."""
@@ -573,12 +573,12 @@ class Client:
         """Replaces the file in one step, so that no crash leaves half of it."""
         if not self._state:
             return
-        beside = self._state.with_name(f"{self._state.name}.new")
-        with open(beside, "w") as file:
-            json.dump({"branch": self._branch, "places": self._places}, file)
+        temporary = self._state.with_name(f"{self._state.name}.new")
+        with open(temporary, "w") as file:
+            json.dump({"branch": self._timeline, "places": self._positions}, file)
             file.flush()
             os.fsync(file.fileno())
-        os.replace(beside, self._state)
+        os.replace(temporary, self._state)
 
 
 def _given(**fields):
