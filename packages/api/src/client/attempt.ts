@@ -53,7 +53,7 @@ export interface AttemptOptions {
   url: string
   credentials: Credentials
   timeoutMs: number
-  /** Branch of the places that the client has; null: it has none. */
+  /** The timeline of the client's positions; null if it has none. */
   timeline(): string | null
   onReady(link: Link): void
   onFailed(error: Error): void

@@ -14,7 +14,7 @@ export class ChannelTable {
     return this.#channels
   }
 
-  /** On another branch nothing is ahead of what the node says. */
+  /** Resets the heads, because those of a new timeline may be lower. */
   goBack(): void {
     for (const channel of this.#channels.values()) channel.head = 0
   }

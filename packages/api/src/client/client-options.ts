@@ -12,8 +12,8 @@ export interface ClientOptions extends ConnectionOptions {
   /** The newest sequence the application has, by channel id: the client goes on behind it. */
   since?: Readonly<Record<string, number>>
   /**
-   * The branch of `since`, `client.branch` of the time when it was stored. Without it nobody notices that the node went back to
-   * an earlier state.
+   * The timeline of `since`: the value of `client.branch` when it was stored. Without it, the client cannot detect that the node
+   * was rolled back.
    */
   branch?: string
   /**
@@ -70,8 +70,8 @@ export interface BranchChange {
   branch: string
   previous: string
   /**
-   * Entries that were given to the application and are no more; what stands in their places now comes as `entry`. Mostly there
-   * are none.
+   * Entries that the application has received and that no longer exist; usually none. The entries that now have their sequence
+   * numbers follow as `entry` events.
    */
   undone: Gap[]
 }
@@ -83,7 +83,7 @@ export interface ClientEvents {
   entry: Entry
   /** Entries that retention had removed before they could be fetched. */
   gap: Gap
-  /** Before the entries of the new branch: store its name with the places, and forget what it says is undone. */
+  /** Precedes the entries of a new timeline. Store its name with the positions, and discard the entries in `undone`. */
   branch: BranchChange
   state: StateChange
   /** The person's channels changed. */

@@ -219,7 +219,7 @@ export class Client {
     return this.#coreLink
   }
 
-  /** The branch on which `positions` are; null before the first `ready`. */
+  /** The timeline of `positions`; null before the first `ready`. */
   get branch(): string | null {
     return this.#inbox.timeline
   }

@@ -10,7 +10,7 @@ export function refusalOf({ code, message, text }: Refusal): Error {
     : new UnreachableError(message, { cause: new HoldfastError(known, text ?? message) })
 }
 
-/** What a closed socket means. `said` is the node's last error, which says more than the close code that follows it. */
+/** What a closed socket means. `statedReason` is the node's last error, which says more than the close code that follows it. */
 export function closeReason(
   url: string,
   event: { code: number; reason: string },

@@ -87,8 +87,8 @@ export class EntryFeed {
   }
 
   /**
-   * Another branch: goes back to what each channel shares with it, to the beginning where that is not known. Returns what
-   * was handed to the application and is no more; `before` is the same for channels that it never followed.
+   * Rewinds each channel to the last entry that it shares with a new timeline, or to its start if that is unknown. Returns the
+   * delivered entries that no longer exist; `before` lists them for channels that the feed never followed.
    */
   goBack(shared: ReadonlyMap<string, number>, before: readonly Gap[]): Gap[] {
     const undone = before.filter(({ channel }) => !this.#cursors.has(channel) && !this.#left.has(channel))
@@ -100,7 +100,7 @@ export class EntryFeed {
     for (const cursor of this.#cursors.values()) {
       const range = cursor.goBack(shared.get(cursor.channel) ?? 0)
       if (range) undone.push({ channel: cursor.channel, ...range })
-      // What the application is busy with was of the branch before.
+      // The entry that the application is handling belongs to the previous timeline.
       this.#handled.delete(cursor.channel)
       this.#stirred.add(cursor)
     }

@@ -29,7 +29,7 @@ export class Inbox {
   readonly channels: Pick<ChannelTable, 'byId' | 'isBehind'> = this.#channels
   readonly feed: Pick<EntryFeed, 'pump' | 'page' | 'refused' | 'stop'>
   #syncsUnanswered = 0
-  /** What another branch took back, until a node has answered that it knows. */
+  /** Entries that a new timeline has rolled back, until a node confirms that it knows of them. */
   #undone: Gap[] = []
 
   constructor(options: ClientOptions, parts: Parts) {
@@ -102,7 +102,7 @@ export class Inbox {
     this.#feed.connectionLost()
   }
 
-  /** On another branch all positions return to the last entry that both branches share. */
+  /** On a new timeline, all positions return to the last entry that both timelines share. */
   goTo(frame: TimelineOf): void {
     const change = this.#positions.take(frame)
     if (!change) return

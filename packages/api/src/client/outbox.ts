@@ -229,7 +229,7 @@ export class Outbox {
     this.#remove(id)?.reject(error)
   }
 
-  /** Another branch: messages that name an entry behind `shared` would name another one, or none, and are refused. */
+  /** Rejects the operations that refer to an entry after `shared`, because on a new timeline it is a different entry or none. */
   goBack(shared: ReadonlyMap<string, number>): void {
     for (const { frame } of [...this.#pending.values()]) {
       const named = frame.t === 'send' ? frame.reply : 'seq' in frame ? frame.seq : undefined

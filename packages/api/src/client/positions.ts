@@ -3,21 +3,21 @@ import type { ReadyFrame } from './attempt.ts'
 import type { ClientOptions } from './client-options.ts'
 import type { Gap } from './entry-feed.ts'
 
-/** Another branch than before: what it shares with that one, by channel id; nothing where a channel is not named. */
+/** A new timeline. `shared` has each channel's last entry in common with the previous one; an absent channel shares none. */
 export interface OtherTimeline {
   branch: string
   previous: string
-  /** Nothing was taken back. */
+  /** Nothing was rolled back. */
   whole: boolean
   shared: ReadonlyMap<string, number>
-  /** What the application had in the beginning and is no more. */
+  /** Entries that the application had before it started, and that no longer exist. */
   undone: Gap[]
 }
 
-/** What a node says of its branch. */
+/** A node's description of its timeline. */
 export type TimelineOf = Pick<ReadyFrame, 'branch' | 'channels' | 'whole'>
 
-/** Where the application begins in each channel, and on which branch of the past it is. */
+/** Where the application begins in each channel, and on which timeline. */
 export class Positions {
   readonly #begin: ClientOptions['begin']
   #since: Readonly<Record<string, number>>
@@ -25,7 +25,7 @@ export class Positions {
   /** Whether a node has named the channels before, in this run or an earlier one. */
   #hasBegun: boolean
   readonly #started = new Set<string>()
-  /** Another number when places may have been taken back. */
+  /** Rises whenever positions may have been rolled back. */
   incompleteTimelines = 0
 
   constructor(options: Pick<ClientOptions, 'since' | 'branch' | 'begin'>) {
@@ -39,7 +39,7 @@ export class Positions {
     return this.#timeline
   }
 
-  /** The places that were given for channels which no node has named yet: one that is behind, or an edge node, has only some. */
+  /** The given positions of channels that no node has listed yet. A lagging node or an edge node lists only some channels. */
   get unused(): Record<string, number> {
     return Object.fromEntries(Object.entries(this.#since).filter(([id]) => !this.#started.has(id)))
   }
@@ -61,12 +61,12 @@ export class Positions {
     }
   }
 
-  /** The channels of a `ready` have their places: `now` is over. */
+  /** Called when the channels of a `ready` have their positions. A direct conversation that appears later may hold unseen messages. */
   begun(): void {
     this.#hasBegun = true
   }
 
-  /** Takes the branch from the node. */
+  /** Adopts the node's timeline. */
   take({ branch: timeline, channels, whole: isWhole }: TimelineOf): OtherTimeline | null {
     const previous = this.#timeline
     if (timeline === undefined || timeline === previous) return null

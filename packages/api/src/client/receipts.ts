@@ -52,7 +52,7 @@ export class Receipts {
     }
   }
 
-  /** Another branch: what was read behind `shared` has yet to be read. */
+  /** On a new timeline, the entries after `shared` are unread. */
   goBack(shared: ReadonlyMap<string, number>): void {
     for (const [channel, { delivered, read }] of this.#own) {
       const most = shared.get(channel) ?? 0

@@ -113,7 +113,7 @@ export class TestServer implements AsyncDisposable {
   readonly #all = new Set<WebSocket>()
   /** Those that have authenticated. */
   readonly #sockets = new Set<WebSocket>()
-  /** The branch that has all of the one before. */
+  /** The timeline that contains all of the previous one. */
   #whole = ''
   /** Entries of the log that this server has. */
   #applied = 0
