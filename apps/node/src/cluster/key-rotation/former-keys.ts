@@ -2,28 +2,29 @@
 import type Database from 'better-sqlite3'
 import { systemActor } from '../../state/commands.ts'
 import type { Directory } from '../../state/directory.ts'
-import { stateIn } from '../../state/rotation.ts'
+import { type Rotation, stateIn } from '../../state/rotation.ts'
 
 /** The removal reason that makes the CA rotation urgent, so that it does not wait for absent members. */
 export const stolenReason = 'stolen'
 
 /**
- * Finds the removals since the cluster CA was created. It reads the audit log, which every version writes in the same way, so removals
+ * Finds the removals since a cluster CA was created. It reads the audit log, which every version writes in the same way, so removals
  * from before an update count too. If the rotation to one CA was begun several times, the first time counts.
+ * @param rotation names the CA; null for the cluster's first. The database can already hold a later rotation than the caller knows.
  */
-export function removalsSince(db: Database.Database): { any: boolean; stolen: boolean } {
+export function removalsSince(
+  db: Database.Database,
+  rotation: Rotation | null,
+): { any: boolean; stolen: boolean } {
   const made = db
     .prepare(
-      `WITH begun AS (
-        SELECT seq, json_extract(event, '$.detail.authority') AS authority FROM audit_event
-          WHERE action = 'cluster.authority-begun')
-      SELECT max(
+      `SELECT max(
         (SELECT coalesce(max(seq), 0) FROM audit_event WHERE action = 'cluster.created'),
-        (SELECT coalesce(min(seq), 0) FROM begun
-          WHERE authority = (SELECT authority FROM begun ORDER BY seq DESC LIMIT 1)))`,
+        (SELECT coalesce(min(seq), 0) FROM audit_event
+          WHERE action = 'cluster.authority-begun' AND json_extract(event, '$.detail.authority') = ?))`,
     )
     .pluck()
-    .get() as number
+    .get(rotation?.id ?? null) as number
   // Removals by the system are ignored: they concern nodes that failed to join, and so never received a key.
   const events = db
     .prepare(
@@ -46,7 +47,7 @@ export function acceptFormerKeys({
   directory: Directory
 }): string[] {
   const rotation = directory.settings.get('interconnect')
-  const { any } = removalsSince(db)
+  const { any } = removalsSince(db, rotation)
   if (rotation === null && !any) return []
   const isSafe = (id: string) => rotation !== null && !any && stateIn(rotation, id) === 'switched'
   return [...directory.nodes.values()].filter(({ id }) => !isSafe(id)).map(({ name }) => name)

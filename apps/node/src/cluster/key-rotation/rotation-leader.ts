@@ -34,7 +34,7 @@ export class RotationLeader {
     // A rolling update also restarts nodes, so the two must not run at the same time.
     if (isUnderWay(core.directory.settings.get('rollout'))) return
     const rotation = core.directory.settings.get('interconnect')
-    const removals = removalsSince(core.db)
+    const removals = removalsSince(core.db, rotation)
     await this.#do(
       leaderStep({
         rotation,
