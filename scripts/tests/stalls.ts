@@ -15,8 +15,13 @@ export function injectStalls(): Disposable {
   let timer = setTimeout(pause, gapMs)
 
   function pause(): void {
+    const all = processTree()
+    // script(1) stops itself when its child stops, and nothing would resume it.
+    const terminals = new Set(all.filter(({ name }) => name === 'script').map(({ id }) => id))
     // A process that a test has stopped must stay stopped.
-    const running = processTree().filter(({ id, isStopped }) => id !== process.pid && !isStopped)
+    const running = all.filter(
+      ({ id, parent, isStopped }) => id !== process.pid && !isStopped && !terminals.has(parent),
+    )
     paused = running[randomInt(running.length || 1)]?.id
     signal('SIGSTOP')
     timer = setTimeout(resume, randomInt(stallMs.least, stallMs.most))

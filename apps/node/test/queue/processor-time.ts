@@ -5,6 +5,7 @@ const tickMs = 10
 
 export interface ProcessStatus {
   id: number
+  name: string
   parent: number
   isStopped: boolean
   /** The user and system time of the process and of its ended children. */
@@ -27,13 +28,14 @@ export function processTree(): ProcessStatus[] {
   return tree
 }
 
-/** Reads fields 3, 4 and 14 to 17 of proc_pid_stat(5). */
+/** Reads fields 2 to 4 and 14 to 17 of proc_pid_stat(5). */
 function readProcess(id: string): ProcessStatus[] {
   try {
     const stat = readFileSync(`/proc/${id}/stat`, 'latin1')
+    const name = stat.slice(stat.indexOf('(') + 1, stat.lastIndexOf(')'))
     const fromThird = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
     const ticks = fromThird.slice(11, 15).reduce((sum, field) => sum + Number(field), 0)
-    return [{ id: Number(id), parent: Number(fromThird[1]), isStopped: fromThird[0] === 'T', ticks }]
+    return [{ id: Number(id), name, parent: Number(fromThird[1]), isStopped: fromThird[0] === 'T', ticks }]
   } catch {
     // The process has ended meanwhile.
     return []
