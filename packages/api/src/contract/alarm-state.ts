@@ -13,6 +13,10 @@ export interface AckRequest {
   from: 'any' | 'all'
   /** With `all`: the answers are "I am safe" and "I need help". */
   rollCall?: true | undefined
+  /** With `all`, and not for a roll call: 1 answer from each of the channel's duty roles completes it. */
+  eachRole?: true | undefined
+  /** With `all`: it asks only the members who hold a duty role. */
+  onShift?: true | undefined
 }
 
 /** Identifies an alarm by its message's sender and client ID, because a message that is queued at a site has no sequence yet. */

@@ -3,13 +3,18 @@ import * as z from 'zod'
 import { type Caller, reference } from './calls.ts'
 import type { Priority } from './names.ts'
 import {
+  confirmedExample,
   type InputProtocol,
   type MatchedRule,
   type Preset,
   type RuleAction,
   type Severity,
+  type SourceExample,
   type SourceSettings,
+  sourceRuleLimits,
   sourceSettings,
+  type Wording,
+  wording,
 } from './source-rules.ts'
 import type { DeviceRule } from './tokens.ts'
 
@@ -22,8 +27,39 @@ export const sourceChange = sourceSettings.partial().extend({
   source: reference,
   /** The version that the change is based on; the call fails with `conflict` if it is outdated. */
   version: z.int().min(0).optional(),
+  /** Also confirms these wordings. The positions are those after the change. */
+  confirm: z.array(confirmedExample).max(sourceRuleLimits.examples).optional(),
 })
 export type SourceChange = z.infer<typeof sourceChange>
+
+export const wordingChange = z.object({
+  source: reference,
+  /** From an input's or an alarm's `newWording`, or from `equipment.review`. */
+  confirm: z.array(wording).max(1000).default([]),
+  /** IDs of confirmed wordings. */
+  withdraw: z.array(wording.shape.id).max(1000).default([]),
+})
+export type WordingChange = z.output<typeof wordingChange>
+
+export interface WordingView extends Wording {
+  /** Of its rule among the source's own; null: no rule has these phrases and this action any more. */
+  position: number | null
+}
+
+/** A wording of the last weeks that a rule matches, but does not quiet until it is confirmed. */
+export interface UnconfirmedWording extends Wording {
+  position: number
+  action: RuleAction
+  /** The number of messages and inputs with this wording, and the time of the latest. */
+  count: number
+  lastAt: number
+}
+
+export interface ReviewView {
+  sources: { source: SourceRulesView['source']; wordings: UnconfirmedWording[] }[]
+  /** The sources with channels whose messages the caller may not read. */
+  withheld: SourceRulesView['source'][]
+}
 
 export interface SourceRulesView extends SourceSettings {
   source: { id: string; name: string; displayName: string }
@@ -38,6 +74,10 @@ export interface InputOutcome {
   priority: Priority
   /** The fault that it names; null: none, so its text identifies it. */
   key: string | null
+  /** The channel that the rule chooses, by ID. */
+  channel?: string | undefined
+  /** The first rule that matched, but was skipped because it does not account for the whole text. */
+  newWording?: (Wording & { position: number; action: RuleAction }) | undefined
 }
 
 export interface InputView extends InputOutcome {
@@ -50,6 +90,8 @@ export interface InputView extends InputOutcome {
   address: string
   /** At most `sourceRuleLimits.inputTextLength` characters, and `…` if it was longer. Credentials are redacted. */
   text: string
+  /** `text` without its envelope, such as a syslog host name and tag, or an MQTT topic. */
+  body: string
   fields: Record<string, string>
   severity: Severity
 }
@@ -63,14 +105,22 @@ export interface InputsView<Input = InputView> {
   missingNodes: string[]
 }
 
+/** `current` is the outcome under the stored rules, and `changed` the outcome after a change. */
+export interface Outcomes {
+  current: InputOutcome
+  changed: InputOutcome
+}
+
+export interface PreviewView extends InputsView<InputView & Outcomes> {
+  /** The source's examples after the change. */
+  examples: (SourceExample & Outcomes)[]
+}
+
 export interface EquipmentApi {
   rules(query: SourceQuery, caller: Caller): Promise<SourceRulesView>
   setRules(change: SourceChange, caller: Caller): Promise<SourceRulesView>
   presets(): Promise<{ presets: Preset[] }>
   inputs(query: SourceQuery, caller: Caller): Promise<InputsView>
-  /** Saves nothing. `current` is each input's outcome under the stored rules, and `changed` its outcome after the change. */
-  preview(
-    change: SourceChange,
-    caller: Caller,
-  ): Promise<InputsView<InputView & { current: InputOutcome; changed: InputOutcome }>>
+  /** Saves nothing. */
+  preview(change: SourceChange, caller: Caller): Promise<PreviewView>
 }

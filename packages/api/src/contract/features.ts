@@ -7,6 +7,14 @@
 export const features = {
   /** The state machine has only the rules that apply once every member runs this version. */
   currentRules: '0.5.0',
+  /** Confirmed wordings, and the settings of a source and its rules that 0.5.0 lacks. */
+  sourceWordings: '0.6.0',
+  /** The alarm rules read `begins`, `severity`, `wording` and `isWholeGroup`, and compare keys without case. */
+  followState: '0.6.0',
+  /** An alarm can wait, ask each duty role, or ask only those on shift. */
+  alarmRouting: '0.6.0',
+  /** A taken fault rings again when it has no owner, and does not expire. */
+  faultOwners: '0.6.0',
 } as const
 
 export type Feature = keyof typeof features

@@ -44,6 +44,8 @@ export const ackRequestSchema = z.object({
   withinMs: z.int().min(1000).max(limits.ackDeadlineMs),
   from: z.enum(['any', 'all']),
   rollCall: z.literal(true).optional(),
+  eachRole: z.literal(true).optional(),
+  onShift: z.literal(true).optional(),
 })
 
 /** The fields that open and close an alarm (alarm-state.ts). */
@@ -78,6 +80,20 @@ export const faultSchema = z.object({
   members: memberList.optional(),
   /** The members that have recovered, each with its end time in the same form. An all-clear that names them ends no others. */
   resolved: memberList.optional(),
+  /** The report names every active member of its group, so the others are over. */
+  isWholeGroup: z.literal(true).optional(),
+  /** The report marks the beginning of a fault, or an all-clear may have been missed. It is never a repeat. */
+  begins: z.literal(true).optional(),
+  /** The sender's own severity, whatever priority a rule sets. A higher number is worse. */
+  severity: z.int().min(0).max(15).optional(),
+  /** With `readings`: a hash of the text without its numbers. Absent: a format's specification says that the report is a reading. */
+  wording: z.string().max(64).optional(),
+  /** The alarm rings only if the fault is still active after this time. */
+  delayMs: z.int().min(1000).max(limits.ackDeadlineMs).optional(),
+  /** A rule would have quieted the report, if this wording had been confirmed for it. */
+  newWording: z
+    .object({ id: z.string().max(32), rule: z.string().max(32), text: z.string().max(400) })
+    .optional(),
 })
 export type FaultData = z.infer<typeof faultSchema>
 

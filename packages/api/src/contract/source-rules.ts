@@ -1,7 +1,7 @@
 /** The rules that decide what a source's input does. docs/concepts/ringing.md explains them to staff. */
 import * as z from 'zod'
 import { limits } from './limits.ts'
-import { lineSchema, priorities, prioritySchema } from './names.ts'
+import { idSchema, lineSchema, priorities, prioritySchema } from './names.ts'
 import { ackRequestSchema } from './operations.ts'
 
 export const sourceRuleLimits = {
@@ -18,6 +18,13 @@ export const sourceRuleLimits = {
   /** The latest inputs that a node keeps per source. */
   inputs: 50,
   inputTextLength: 4000,
+  /** Of 1 source. */
+  examples: 100,
+  wordings: 10_000,
+  /** The part of a confirmed wording's text that is kept for display. */
+  wordingTextLength: 300,
+  /** The period of the messages whose wordings staff can review. */
+  reviewDays: 28,
 } as const
 
 /** The deadline of a rule that rings, unless the rule, the request or the source's alarm rule has one. */
@@ -48,9 +55,10 @@ const ruleCondition = z.strictObject({
     .max(sourceRuleLimits.fields)
     .optional(),
   minSeverity: z.enum(severities).optional(),
+  maxSeverity: z.enum(severities).optional(),
 })
 
-const ringOptions = ['priority', 'ack', 'repeats', 'readings', 'ringAgainMs', 'latching'] as const
+const ringOptions = ['priority', 'ack', 'repeats', 'readings', 'ringAgainMs', 'latching', 'delayMs'] as const
 
 export const sourceRule = z
   .strictObject({
@@ -77,6 +85,10 @@ export const sourceRule = z
     ringAgainMs: z.int().min(1000).max(limits.ackDeadlineMs).optional(),
     /** The alarm rings and escalates until it is acknowledged, even after its all-clear. */
     latching: z.literal(true).optional(),
+    /** The alarm rings only if the fault is still active after this time. */
+    delayMs: z.int().min(1000).max(limits.ackDeadlineMs).optional(),
+    /** One of the source's channels, by ID. Default: all of them, or the one that a request names. */
+    channel: idSchema.optional(),
   })
   .refine(
     (rule) => rule.do === 'ring' || ringOptions.every((name) => rule[name] === undefined),
@@ -88,6 +100,30 @@ export const sourceRule = z
   )
 export type SourceRule = z.infer<typeof sourceRule>
 
+const exampleText = z.string().trim().min(1).max(sourceRuleLimits.inputTextLength)
+
+/** A text that staff keep as a test of a source's rules. */
+export const sourceExample = z.strictObject({
+  text: exampleText,
+  /** Default: `normal`. */
+  severity: z.enum(severities).optional(),
+})
+export type SourceExample = z.infer<typeof sourceExample>
+
+/** A text whose wording a person confirms for the source's own rule at this position. */
+export const confirmedExample = z.strictObject({ position: z.int().min(1), text: exampleText })
+
+/** A text apart from its numbers, dates and punctuation, for 1 rule. */
+export const wording = z.strictObject({
+  /** A hash of the rule's ID and the text's words. */
+  id: z.string().regex(/^[\w-]{22}$/),
+  /** A hash of the rule's action and phrases, so a wording outlasts a change of the rule's position or options. */
+  rule: z.string().regex(/^[\w-]{11}$/),
+  /** The start of a text that has this wording. */
+  text: z.string().max(sourceRuleLimits.wordingTextLength + 1),
+})
+export type Wording = z.infer<typeof wording>
+
 /** A source's replicated settings, apart from its alarm rule. */
 export const sourceSettings = z.object({
   rules: z
@@ -97,12 +133,22 @@ export const sourceSettings = z.object({
   presets: z.array(text("A preset's name")).max(sourceRuleLimits.presets),
   /** An MQTT key names the same fault in every topic. */
   keysSpanTopics: z.boolean(),
+  /** Syslog below warning is ignored, unless a rule matches it. Absent: this holds while the source has no alarm rule. */
+  isLog: z.boolean().optional(),
+  /** The encoding of input that declares none, as a label of the WHATWG Encoding Standard. Default: UTF-8. */
+  encoding: z.string().max(40).optional(),
+  examples: z
+    .array(sourceExample)
+    .max(sourceRuleLimits.examples, `A source can have at most ${sourceRuleLimits.examples} examples.`)
+    .optional(),
 })
 export type SourceSettings = z.infer<typeof sourceSettings>
 
 export interface PresetRule extends SourceRule {
   /** The format's own specification says so. The rule then identifies this input for every source, but makes none ring. */
   always?: true
+  /** The report marks the beginning of a fault, so it is never a repeat. */
+  begins?: true
 }
 
 export interface Preset {

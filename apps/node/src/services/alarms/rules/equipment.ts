@@ -74,7 +74,15 @@ export class EquipmentService implements Part, EquipmentApi {
       current: outcomeOf(decide(stored, input.report)),
       changed: outcomeOf(decide(changed, input.report)),
     }))
-    return { ...found, inputs }
+    const examples = (change.examples ?? stored.examples ?? []).map((example) => {
+      const report = { ...example, priority: 'normal' as const }
+      return {
+        ...example,
+        current: outcomeOf(decide(stored, report)),
+        changed: outcomeOf(decide(changed, report)),
+      }
+    })
+    return { ...found, inputs, examples }
   }
 
   async #readableInputs(program: PersonRecord, caller: Caller): Promise<InputsView<ReceivedInput>> {
@@ -106,5 +114,6 @@ function demandPresets(names: readonly string[] = []): void {
 
 function viewOf({ id, at, node, protocol, address, report, outcome }: ReceivedInput): InputView {
   const { text, fields = {}, priority, severity = priority } = report
-  return { id, at, node, protocol, address, text, fields, severity, ...outcome }
+  const body = text.slice(report.envelopeLength)
+  return { id, at, node, protocol, address, text, body, fields, severity, ...outcome }
 }

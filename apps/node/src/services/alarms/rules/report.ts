@@ -9,14 +9,22 @@ import type { Severity } from '@holdfast/api/contract/source-rules'
 /** Credentials are redacted. */
 export type ReportFields = Record<string, string>
 
-export interface Report extends Pick<FaultData, 'members' | 'resolved'> {
+export interface Report extends Pick<FaultData, 'members' | 'resolved' | 'isWholeGroup' | 'begins'> {
   text: string
+  /** The number of characters at the start of `text` that are the envelope: a syslog host name and tag, or an MQTT topic. */
+  envelopeLength?: number | undefined
+  /** The node's remarks about the input, such as bytes that it could not decode. */
+  notes?: NodeText[] | undefined
+  /** The input could not be read as its sender meant it, so no rule may quiet it. */
+  isUnreadable?: true | undefined
   /** `text` as an ID with values, if the node itself reports. */
   nodeText?: NodeText | undefined
   /** The priority of its message, unless a rule gives another. */
   priority: Priority
   /** The sender's own, where it differs from `priority`. */
   severity?: Severity | undefined
+  /** The same on a finer scale, from 0 to 15, if the protocol has one. */
+  level?: number | undefined
   fields?: ReportFields | undefined
   /** The sender's name for the fault. */
   key?: string | undefined
