@@ -1,6 +1,5 @@
 /** Applies reports and all-clears by the table in alarm-states.ts. */
 import type { AckRequest, CloseReason } from '@holdfast/api/contract/alarm-state'
-import { maxFaultMembers } from '@holdfast/api/contract/operations'
 import {
   type Acknowledgement,
   type Alarm,
@@ -13,11 +12,11 @@ import {
   strictestTerms,
   timerOf,
 } from './alarm.ts'
+import { isAbout, membersAfter, remainingMembers, unresolvedMembers } from './alarm-members.ts'
 import {
   alarmLimits,
   hasPaused,
   isWaiting,
-  membersOf,
   type ReportAction,
   reportAction,
   stateOf,
@@ -193,36 +192,15 @@ const textsOf = ({ earlier, textSeq, seq, digest }: Alarm): Alarm['earlier'] => 
 const limited = (texts: Alarm['earlier']): Alarm['earlier'] =>
   texts.toSpliced(1, Math.max(0, texts.length - alarmLimits.earlierTexts))
 
-/** The alarm's members that the message neither reports nor resolves. A recovery does not concern a member that started after it. */
-function remainingMembers(alarm: Alarm, message: AlarmMessage): NonNullable<Fault['members']> {
-  const active = new Map(membersOf(message))
-  const endedAt = new Map(message.fault?.resolved)
-  return (alarm.fault?.members ?? []).filter(([name, since]) => {
-    const until = endedAt.get(name)
-    return (
-      !active.has(name) && (until === undefined || Number.parseInt(since, 36) > Number.parseInt(until, 36))
-    )
-  })
-}
-
-/** An all-clear concerns neither a summary of events nor another occurrence. */
-function isAbout({ occurrence }: AlarmMessage, { fault }: Alarm): boolean {
-  const active = new Map(fault?.members).get('')
-  return !fault?.summary && (occurrence === undefined || active === undefined || occurrence === active)
-}
-
-const unresolvedMembers = (alarm: Alarm, allClear: AlarmMessage): NonNullable<Fault['members']> =>
-  allClear.fault?.resolved ? remainingMembers(alarm, allClear).filter(([name]) => name !== '') : []
-
 function faultOf(message: AlarmMessage, alarm?: Alarm): Fault {
-  const members = [...(alarm ? remainingMembers(alarm, message) : []), ...membersOf(message)]
+  const members = membersAfter(alarm, message)
   const { event, readings, latching = alarm?.fault?.latching } = message.fault ?? {}
   return {
     ...(event && { event }),
     ...(readings && { readings }),
     ...(latching && { latching }),
     ...(alarm && message.priority < alarm.priority && { loweredTo: message.priority }),
-    ...(members.length > 0 && { members: members.slice(-maxFaultMembers) }),
+    ...(members.length > 0 && { members }),
   }
 }
 

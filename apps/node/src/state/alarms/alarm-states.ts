@@ -1,13 +1,7 @@
 /** The 4 states of an alarm, after ISA-18.2, and the effect of a report in each. docs/concepts/ringing.md has the same table. */
 import { type AlarmState, isUnacknowledged } from '@holdfast/api/contract/alarm-state'
-import {
-  type Alarm,
-  type AlarmMessage,
-  type Fault,
-  isClearable,
-  isReopened,
-  strictestTerms,
-} from './alarm.ts'
+import { type Alarm, type AlarmMessage, isClearable, isReopened, strictestTerms } from './alarm.ts'
+import { membersOf } from './alarm-members.ts'
 
 export const alarmLimits = {
   /** Open alarms of one sender in one channel. Beyond it, the oldest of the lowest priority expires. */
@@ -79,9 +73,6 @@ export function needsClearing(alarm: Alarm): boolean {
 /** The action for a report about the same fault as the alarm. An open alarm rings, also after the all-clear of a latching fault. */
 export const reportAction = (alarm: Alarm, message: AlarmMessage): ReportAction =>
   actions[alarm.closed === null ? 'ringing' : stateOf(alarm)][kindOf(alarm, message)]
-
-export const membersOf = ({ fault, occurrence }: AlarmMessage): NonNullable<Fault['members']> =>
-  fault?.members ?? (occurrence === undefined ? [] : [['', occurrence]])
 
 function kindOf(alarm: Alarm, message: AlarmMessage): ReportKind {
   const { ack } = strictestTerms(alarm, message)
