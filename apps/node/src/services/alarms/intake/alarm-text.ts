@@ -11,6 +11,13 @@ export const cleanText = (text: string): string =>
     .trim()
     .toWellFormed()
 
+/** The envelope's length once `cleanText` has been applied to a text that starts with it. An envelope that is the whole text counts as text. */
+export function envelopeLengthIn(text: string, envelope: string): number {
+  if (envelope === '') return 0
+  const length = cleanText(`${envelope}.`).length - 1
+  return length < cleanText(text).length ? length : 0
+}
+
 /** The first `bytes` of the UTF-8 encoding, without a split character. The result is a copy, so it does not pin a long text in memory. */
 export function firstBytes(text: string, bytes: number): string {
   const room = Buffer.allocUnsafe(Math.min(bytes, text.length * 3))

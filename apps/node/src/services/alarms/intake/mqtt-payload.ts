@@ -4,14 +4,16 @@ import { redactJson } from '../../../platform/credentials/redact.ts'
 import { flattenDeepJson } from '../../../platform/parse-json.ts'
 import { formerNameOfMessage } from '../../../upgrade/alarm-keys.ts'
 import type { Alarm } from './alarm.ts'
+import { envelopeLengthIn } from './alarm-text.ts'
 
 /** `TOPIC: TEXT`. The topic `pumps/3` is for the channel pumps. */
 export function alarmOfMessage(topic: string, payload: Buffer): Alarm {
   const decoded = redactJson(decodePayload(payload))
   const { text, fields, ...report } = fromJson(decoded) ?? { text: decoded, priority: 'normal' }
+  const whole = `${topic}: ${text.trim() || '(empty)'}`
   return {
     ...report,
-    ...{ text: `${topic}: ${text.trim() || '(empty)'}`, topic, to: topic.split('/', 1) },
+    ...{ text: whole, envelopeLength: envelopeLengthIn(whole, `${topic}: `), topic, to: topic.split('/', 1) },
     fields: { topic, ...(fields ?? { payload: decoded.trim() }) },
     formerName: formerNameOfMessage(topic, report.key),
   }

@@ -48,7 +48,27 @@ test.each<[line: string, severity: number, text: string, host?: string]>([
   ['8 <10>Fire', 2, 'Fire'],
   ['no header at all', 5, 'no header at all'],
 ])('%s', (line, severity, text, host) => {
-  expect(readSyslog(line)).toEqual({ severity, text, host })
+  const { envelopeLength, ...content } = readSyslog(line)
+  expect(content).toEqual({ severity, text, host })
+})
+
+test.each([
+  ['<11>1 - plc-3 pump 17 - - FIRE: zone 3', 'FIRE: zone 3'],
+  ['<11>1 - plc\x01\x02 pump 17 - - Hot', 'Hot'],
+  ['<11>1 - plc-3 pump - - -', 'plc-3 pump'],
+  ['<11>Dec  1 12:00:00 nas-1 smartd[17]: Disk 2', 'Disk 2'],
+  ['<11>Dec  1 12:00:00 nas smartd: Disk 2', 'Disk 2'],
+  ['<11>Dec  1 12:00:00 NAS CRON[4]: Disk 2', 'Disk 2'],
+  ['<11>Dec  1 12:00:00 panel-1 FIRE: zone 3', 'FIRE: zone 3'],
+  ['<11>Dec  1 12:00:00 Not OK: pump', 'Not OK: pump'],
+  ['<11>Dec  1 12:00:00 Mains failure: phase 2', 'Mains failure: phase 2'],
+  ['<11>smartd[17]: Disk 2', 'Disk 2'],
+  ['<11>FIRE: zone 3', 'FIRE: zone 3'],
+  ['<11>not ok: pump', 'not ok: pump'],
+  [`<187>51: sw1: Dec 26 10:00:01.101 UTC: ${fan}`, fan],
+])('only the host name and tag of a header are the envelope: %s', (line, body) => {
+  const { text, envelopeLength } = readSyslog(line)
+  expect(cleanText(text).slice(envelopeLength)).toBe(body)
 })
 
 test('long runs of header characters do not hang the parser', () => {

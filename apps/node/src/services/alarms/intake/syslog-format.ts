@@ -2,6 +2,7 @@
 
 import type { Priority } from '@holdfast/api/contract/names'
 import type { ReportFields } from '../rules/report.ts'
+import { envelopeLengthIn } from './alarm-text.ts'
 
 export interface SyslogLine {
   /** Without timestamps and sequence numbers, so that a repeat has the same text. */
@@ -10,6 +11,8 @@ export interface SyslogLine {
   severity: number
   /** The originator's host name, if the header clearly has one. It is also part of the text. */
   host?: string
+  /** The number of characters at the start of `text` that are the header's host name and tag. */
+  envelopeLength: number
 }
 type Content = Omit<SyslogLine, 'severity'>
 
@@ -44,14 +47,27 @@ const rfc3164Header = new RegExp(`^${sequence}?${stamp} +`)
  */
 const hostBeforeTag = /^(?=[A-Za-z_]{0,254}[\d.-])([\w.:-]{0,254}\w) \S{1,128}: /
 
+/** A word without a process ID is a tag only in lower case, as programs are named. `FIRE: zone 3` is text. */
+const programTag = String.raw`(?:[\w./-]{1,64}\[\d{1,10}\]|[a-z/][\w./-]{0,63}): `
+const leadingTag = new RegExp(`^${programTag}`)
+const tagWithId = /^[a-z/][\w./-]{0,63}\[\d{1,10}\]: /
+/** A plain word is a host name only before a tag with a process ID, or in lower case before a tag. `Mains failure: ` is text. */
+const plainHost = new RegExp(
+  String.raw`^(?:[A-Za-z_]{1,255}(?= [\w./-]{1,64}\[\d{1,10}\]: )|[a-z_]{1,255}(?= ${programTag}))`,
+)
+
 /** @param defaultSeverity applies to a message without a priority */
 export function readSyslog(line: string, defaultSeverity = unknownSeverity): SyslogLine {
   const [mark = '', priority] = priorityMark.exec(line) ?? []
   const severity = priority === undefined ? defaultSeverity : Number(priority) & 7
   const rest = line.slice(mark.length)
-  const { text, host } = readRfc5424(rest) ?? readCisco(rest) ?? readRfc3164(rest)
-  return { severity, text: text.replaceAll('\ufeff', '').trim(), ...(host !== undefined && { host }) }
+  const content = readRfc5424(rest) ?? readCisco(rest) ?? readRfc3164(rest)
+  const text = withoutMarks(content.text).trim()
+  const envelope = withoutMarks(content.text.slice(0, content.envelopeLength))
+  return { ...content, severity, text, envelopeLength: envelopeLengthIn(text, envelope) }
 }
+
+const withoutMarks = (text: string): string => text.replaceAll('\ufeff', '')
 
 function readRfc5424(line: string): Content | null {
   const [header, host = '-', app = '-', messageId = '-'] = rfc5424Header.exec(line) ?? []
@@ -62,7 +78,11 @@ function readRfc5424(line: string): Content | null {
   const subject = message === '' && messageId !== '-' ? messageId : withoutCiscoHeader(message)
   const body = [subject, ...data].join(' ').trim() || elements.join(' ')
   const from = [host, app].filter((part) => part !== '-').join(' ')
-  return { text: [from, body].filter((part) => part !== '').join(': '), ...(host !== '-' && { host }) }
+  return {
+    text: [from, body].filter((part) => part !== '').join(': '),
+    envelopeLength: from === '' ? 0 : from.length + 2,
+    ...(host !== '-' && { host }),
+  }
 }
 
 /** Malformed structured data stays in `rest`, so that it is shown. */
@@ -86,7 +106,9 @@ function readCisco(line: string): Content | null {
   const [header, host] = ciscoHeader.exec(line) ?? []
   if (header === undefined) return null
   const text = line.slice(header.length)
-  return host === undefined ? { text } : { text: `${host} ${text}`, host }
+  return host === undefined
+    ? { text, envelopeLength: 0 }
+    : { text: `${host} ${text}`, host, envelopeLength: host.length + 1 }
 }
 
 /** A relay puts its own header before Cisco's. */
@@ -95,11 +117,20 @@ const withoutCiscoHeader = (message: string): string =>
 
 function readRfc3164(line: string): Content {
   const [header] = rfc3164Header.exec(line) ?? []
-  if (header === undefined) return { text: line }
-  const text = line.slice(header.length)
-  const [, host] = hostBeforeTag.exec(text) ?? []
-  if (host === undefined) return { text }
-  return { text: `${host} ${withoutCiscoHeader(text.slice(host.length + 1))}`, host }
+  if (header === undefined) return { text: line, envelopeLength: tagWithId.exec(line)?.[0].length ?? 0 }
+  const rest = line.slice(header.length)
+  const host = hostOf(rest)
+  const text = host === undefined ? rest : `${host} ${withoutCiscoHeader(rest.slice(host.length + 1))}`
+  return { text, envelopeLength: syslogEnvelopeLength(text, host), ...(host !== undefined && { host }) }
+}
+
+const hostOf = (text: string): string | undefined =>
+  hostBeforeTag.exec(text)?.[1] ?? plainHost.exec(text)?.[0]
+
+/** @param text follows the timestamp of an RFC 3164 header */
+export function syslogEnvelopeLength(text: string, host = hostOf(text)): number {
+  if (host === undefined) return tagWithId.exec(text)?.[0].length ?? 0
+  return host.length + 1 + (leadingTag.exec(text.slice(host.length + 1))?.[0].length ?? 0)
 }
 
 /** The header's timestamp, if it has microseconds. A device without a clock can repeat a coarser one after each boot. */
@@ -114,7 +145,7 @@ const upsName = /\bUPS (?:\[(\S{1,255})\]|(\S{1,255}?)):? /
 const upsmonTags = ['upsmon', 'nut-monitor']
 
 /** `origin` is the word before the tag, or else the tag. Unlike `host`, it also tells apart hosts whose names are plain words. */
-export function fieldsOf({ text, severity, host }: SyslogLine): ReportFields {
+export function fieldsOf({ text, severity, host }: Omit<SyslogLine, 'envelopeLength'>): ReportFields {
   const [, word, tag = ''] = tagged.exec(text) ?? []
   const [, bracketed, ups = bracketed] = (upsmonTags.includes(tag) && upsName.exec(text)) || []
   return {
@@ -124,6 +155,9 @@ export function fieldsOf({ text, severity, host }: SyslogLine): ReportFields {
     ...(ups && { ups }),
   }
 }
+
+/** `Report.level`, where a higher number is worse. */
+export const levelOf = (severity: number): number => 15 - 2 * severity
 
 /** Null: it is below warning. */
 export function priorityOf(severity: number): Priority | null {

@@ -12,7 +12,7 @@ function connection() {
   const notices: Alarm['fields'][] = []
   const socket = new PassThrough()
   const intake = {
-    take: async ({ fields, ...alarm }: Alarm) =>
+    take: async ({ fields, envelopeLength, level, ...alarm }: Alarm) =>
       (alarm.severity === 'low' ? notices.push(fields) : alarms.push(alarm)) > 0,
     drop: (address: string, reason: string) => void drops.push(`${address} ${reason}`),
   }

@@ -5,7 +5,7 @@ import { bindUdp } from './bind-udp.ts'
 import { hearDevices } from './device-server.ts'
 import { decodeLegacyText } from './legacy-text.ts'
 import { deviceBoundary, type Protocol, type ProtocolOptions } from './protocol.ts'
-import { fieldsOf, preciseStampOf, priorityOf, readSyslog } from './syslog-format.ts'
+import { fieldsOf, levelOf, preciseStampOf, priorityOf, readSyslog } from './syslog-format.ts'
 import { type SyslogFrame, SyslogFramer } from './syslog-framer.ts'
 
 /** The longest wait of a complete, unframed message while its sender keeps sending. */
@@ -52,7 +52,7 @@ export function frameReceiver(intake: Sink, address: string): (frame: SyslogFram
   let lastSeverity = noSeverity
   return ({ bytes, isTruncated, severity: highest = noSeverity }) => {
     const line = decodeLegacyText(bytes).replaceAll('\0', ' ')
-    const { text, severity: own, host } = readSyslog(line, lastSeverity)
+    const { text, severity: own, host, envelopeLength } = readSyslog(line, lastSeverity)
     const severity = Math.min(own, highest)
     lastSeverity = severity
     if (text === '') return intake.drop(address, 'malformed', 'the syslog message has no text')
@@ -62,6 +62,8 @@ export function frameReceiver(intake: Sink, address: string): (frame: SyslogFram
     return intake.take(
       {
         text: isTruncated ? text + truncationMark : text,
+        envelopeLength,
+        level: levelOf(severity),
         ...(priority === null ? { priority: 'normal', severity: 'low' } : { priority }),
         fields: fieldsOf({ text, severity, ...(host !== undefined && { host }) }),
         stamp: preciseStampOf(line),
