@@ -462,4 +462,12 @@ export interface Tables {
     event: string
     hash: Buffer
   }
+  wording: {
+    sourceId: string
+    id: string
+    rule: string
+    text: string
+    confirmedBy: string
+    confirmedAt: number
+  }
 }

@@ -47,6 +47,8 @@ export function forgetChanges(applying: Pick<Applying, 'run' | 'get'>, until: nu
   applying.run(
     `DELETE FROM change WHERE "index" > ? AND "index" <= ? AND (kind = 'messages' OR
      (kind = 'session' AND NOT EXISTS (SELECT 1 FROM session WHERE session.id = change.id)) OR
+     (kind = 'wording' AND NOT EXISTS (SELECT 1 FROM wording
+       WHERE sourceId = substr(change.id, 1, instr(change.id, ' ') - 1) AND wording.id = substr(change.id, instr(change.id, ' ') + 1))) OR
      (kind = 'set_aside' AND NOT EXISTS (SELECT 1 FROM set_aside
        WHERE personId = substr(change.id, 1, instr(change.id, ' ') - 1) AND clientId = substr(change.id, instr(change.id, ' ') + 1))))`,
     from,

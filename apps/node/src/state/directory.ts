@@ -15,6 +15,7 @@ import type { RecordKind } from './effects.ts'
 import type { IdentityRecord } from './identities/identity.ts'
 import { MemberJournal } from './member-journal.ts'
 import { Settings } from './settings/settings.ts'
+import { Wordings } from './wordings.ts'
 
 export interface PersonRecord
   extends Omit<PersonRow, 'mustChange' | 'factorOverdue' | 'factors' | 'can' | 'networks' | 'identities'> {
@@ -105,6 +106,7 @@ export class Directory {
   readonly devices = new IndexedMap<DeviceRecord>()
   readonly devicesByThumbprint = new Map<string, DeviceRecord>()
   readonly settings = new Settings()
+  readonly wordings: Wordings
   readonly nodes = new Map<string, NodeRecord>()
   readonly edges = new Map<string, EdgeRecord>()
   readonly edgesByNo = new Map<number, EdgeRecord>()
@@ -118,6 +120,7 @@ export class Directory {
 
   constructor(db: Database.Database) {
     this.db = db
+    this.wordings = new Wordings(db)
   }
 
   /** Reads everything; used at start and after a rolled-back batch. */
@@ -151,6 +154,7 @@ export class Directory {
     for (const row of this.all<DeviceRecord>(select.device)) this.putDevice(row)
     for (const row of this.all<NodeRecord>(select.node)) this.nodes.set(row.id, row)
     for (const row of this.all<EdgeRow>(select.edge)) this.putEdge(row)
+    this.wordings.load()
   }
 
   /**
@@ -164,6 +168,7 @@ export class Directory {
     else if (kind === 'session') this.refreshSession(id)
     else if (kind === 'device') this.refreshDevice(id)
     else if (kind === 'setting') this.refreshSetting(id)
+    else if (kind === 'wording') this.wordings.refresh(id)
     else if (kind === 'node') {
       const row = this.one<NodeRecord>(`${select.node} WHERE id = ?`, id)
       if (row) this.nodes.set(id, row)

@@ -7,6 +7,7 @@ const otherKeys: { readonly [Kind in RecordKind]?: readonly string[] } = {
   set_aside: ['personId', 'clientId'],
   acknowledgement: ['personNo', 'alarmId'],
   preference: ['personId', 'channelId'],
+  wording: ['sourceId', 'id'],
 }
 
 /** SQL for the columns of the key. */

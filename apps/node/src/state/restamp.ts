@@ -31,6 +31,7 @@ export const pastTimes: readonly { table: string; kind?: RecordKind; columns: re
   { table: 'invitation', columns: ['createdAt', 'usedAt'] },
   { table: 'grant', columns: ['createdAt', 'usedAt'] },
   { table: 'setting', columns: ['updatedAt'] },
+  { table: 'wording', kind: 'wording', columns: ['confirmedAt'] },
   { table: 'branch', columns: ['at'] },
   { table: 'set_aside', kind: 'set_aside', columns: ['at'] },
   {

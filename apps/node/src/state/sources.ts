@@ -1,16 +1,58 @@
-/** The sources of alarms, and the channels that they reach. `contract/permissions/sources.ts` says who may change that. */
+/** The sources of alarms: their records, and the channels that they reach. `contract/permissions/sources.ts` says who may change that. */
 
+import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import {
   type SourceFacts,
   type SourceKind,
   strictestSource,
 } from '@holdfast/api/contract/permissions/sources'
+import type { SourceRule, SourceSettings } from '@holdfast/api/contract/source-rules'
+import type { DeviceRule } from '@holdfast/api/contract/tokens'
 import { prepared } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { alertChannelIds, isBuiltIn } from './built-in-programs.ts'
 import { may } from './conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from './directory.ts'
+import { coreSupports } from './feature-gates.ts'
 import { assignedChannels, isSource } from './program-channels.ts'
+
+export interface SourceRecord extends SourceSettings {
+  /** The number of changes to its `SourceSettings`. */
+  version: number
+  alarmRule: DeviceRule | null
+}
+
+/** The whole record of a source, by its account's ID. Callers must not modify it. */
+export const sourceOf = ({ settings }: Pick<Directory, 'settings'>, id: string): SourceRecord => ({
+  ...settings.get(`alarms.source.${id}`),
+  version: settings.version(`alarms.source.${id}`),
+  alarmRule: settings.get(`alarms.rule.${id}`),
+})
+
+/** Whether a rule has a condition or an option that the previous release lacks. */
+export const isGatedRule = ({ when, channel, delayMs, ack }: SourceRule): boolean =>
+  (when.maxSeverity ?? channel ?? delayMs ?? ack?.eachRole ?? ack?.onShift) !== undefined
+
+type GatedChange = { [Name in keyof SourceSettings]?: SourceSettings[Name] | undefined } & {
+  wordings?: readonly unknown[] | undefined
+}
+
+/**
+ * Call it before proposing a change of a source's settings or wordings. The state machine cannot refuse the change, because a member of
+ * the previous release would accept it.
+ * @throws HoldfastError `conflict`
+ */
+export function demandSourceSupport(directory: Directory, change: GatedChange): void {
+  const { rules = [], wordings = [], examples = [], isLog, encoding } = change
+  const isGated =
+    rules.some(isGatedRule) || wordings.length + examples.length > 0 || (isLog ?? encoding) !== undefined
+  if (isGated && !coreSupports(directory, 'sourceWordings'))
+    throw new HoldfastError(
+      'conflict',
+      msg`This setting of a source is available when every node of the cluster has been updated.`,
+    )
+}
 
 /** The channels to which someone with the right has connected a program. */
 export function connectedChannels(directory: Directory, program: PersonRecord): ChannelRecord[] {

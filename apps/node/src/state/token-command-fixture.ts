@@ -15,6 +15,7 @@ const sourceRules = fc.shuffledSubarray([
   { when: { fields: [{ name: 'state', values: ['ok'] }] }, do: 'clear', key: 'power' },
   { when: {}, do: 'ignore' },
 ])
+const wordings = fc.subarray(['a', 'b', 'c'].map((id) => ({ id, rule: 'rule', text: `Text ${id}` })))
 
 /** Payloads of the commands about tokens and copies; their programs, sessions and channels are those of the other commands. */
 export const tokenPayloads = {
@@ -69,9 +70,14 @@ export const tokenPayloads = {
       rules: sourceRules,
       presets: fc.subarray(['ups-mib']),
       keysSpanTopics: fc.boolean(),
+      isLog: fc.boolean(),
+      encoding: fc.constant('latin1'),
+      examples: fc.subarray([{ text: 'On battery' }]),
+      wordings,
     },
     { requiredKeys: ['program'] },
   ),
+  'source.setWordings': fc.record({ program, confirm: wordings, withdraw: fc.subarray(['a', 'b']) }),
   'token.setNetworks': fc.record({ program, networks: fc.constant(['10.0.1.7']) }),
   'token.setPushCa': fc.record({ program, pushCa: fc.option(pushCa) }),
   'token.rotate': fc.record({ program, token, overlapMs: fc.constantFrom(0, 5, 1_000_000) }),

@@ -43,6 +43,10 @@ export const accountActions: Record<string, ActionWords> = {
     title: t`Source rules changed`,
     meaning: t`The details list the rules and presets that decide whether the source’s input rings.`,
   },
+  'token.wordings-changed': {
+    title: t`Confirmed wordings changed`,
+    meaning: t`The details count the wordings that were confirmed or withdrawn for the source’s rules.`,
+  },
   'token.heartbeat-set': {
     title: t`Heartbeat set`,
     meaning: t`The program raises an alarm if it sends nothing for its interval.`,

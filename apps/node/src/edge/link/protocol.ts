@@ -123,6 +123,8 @@ export interface ReplicaPosition {
   copiedFor?: string | undefined
   /** Absent from a relay. */
   profiles?: ProfilesPlace | undefined
+  /** The IDs of the sources whose confirmed wordings it has. */
+  wordings?: string[] | undefined
   /** The newest branch. */
   branch: string
   /** The newest entry of each channel, by its number. */

@@ -25,8 +25,9 @@ const released = [
   'acknowledgement: personNo alarmId at site',
 ]
 
-test('the wire format is that of the previous release', () => {
-  expect(replicatedKinds.map((kind) => `${kind}: ${columnsOf(kind).join(' ')}`)).toEqual(released)
+test('the wire format begins with that of the previous release', () => {
+  const tables = replicatedKinds.map((kind) => `${kind}: ${columnsOf(kind).join(' ')}`)
+  expect(released.map((table, i) => tables[i]?.slice(0, table.length))).toEqual(released)
 })
 
 test('a column or table that is neither replicated nor excluded does not compile', () => {

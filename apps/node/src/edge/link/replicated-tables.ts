@@ -204,6 +204,12 @@ const records = {
     ],
   },
   acknowledgement: { scope: 'custom', columns: ['personNo', 'alarmId', 'at', 'site'] },
+  // The text may come from a channel that the edge node does not replicate.
+  wording: {
+    scope: 'custom',
+    columns: ['sourceId', 'id', 'rule'],
+    excluded: ['text', 'confirmedBy', 'confirmedAt'],
+  },
 } as const satisfies { [T in ClusterTable]?: RecordTable<keyof Row<T>> }
 
 /** Tables with their own encoding. A new column needs a change there. */

@@ -96,8 +96,12 @@ export class Replica implements RowReader {
       ` ${unrecordedMark} `,
       maxUnrecorded,
     ).map(({ tokenHash }) => tokenHash)
+    const wordings = this.all<{ id: string }>('SELECT DISTINCT sourceId AS id FROM wording').map(
+      ({ id }) => id,
+    )
     return {
       ...this.#stale.place,
+      ...(wordings.length > 0 && { wordings }),
       ...(unrecorded.length > 0 && { unrecorded }),
       ...(left.length > 0 && { left }),
       ...newestOf(this),

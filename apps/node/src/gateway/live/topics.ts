@@ -77,8 +77,8 @@ export function topicsOf(
     if (isSilenceOperation(name)) topics.add('silence')
   }
   const changed = (kind: Exclude<RecordKind, 'setting'>, id: string, members?: readonly string[]) => {
-    // These IDs begin with the person's.
-    add(kind, kind === 'set_aside' || kind === 'preference' ? id.split(' ')[0] : id)
+    // These IDs begin with the account's.
+    add(kind, kind === 'set_aside' || kind === 'preference' || kind === 'wording' ? id.split(' ')[0] : id)
     // 1 topic per shown person is enough for a chat.
     if (kind === 'person' || kind === 'picture') add('profile', id)
     if (kind === 'device') add('devices', directory.devices.get(id)?.personId)

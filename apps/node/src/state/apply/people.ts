@@ -265,6 +265,11 @@ const erase: Handler<{ id: string }> = (applying, { id }, actor) => {
   dropPreferences(applying, id)
   deleteSetting(applying, `snmp.user.${id}`)
   deleteSetting(applying, `program.channels.${id}`)
+  for (const wording of applying.all<{ id: string }>(
+    'DELETE FROM wording WHERE sourceId = ? RETURNING id',
+    id,
+  ))
+    applying.changed('wording', `${id} ${wording.id}`)
   dropProfile(applying, id)
   applying.run('DELETE FROM identity WHERE personId = ?', id)
   applying.run('DELETE FROM factor WHERE personId = ?', id)

@@ -1,8 +1,18 @@
 import { msg } from '@holdfast/api/contract/node-text'
 import { rulesRefusal } from '@holdfast/api/contract/permissions/programs'
 import { demand } from '@holdfast/api/contract/permissions/refusal'
-import type { SourceRule, SourceSettings } from '@holdfast/api/contract/source-rules'
-import { type Handler, type Handlers, refuse } from '../applying.ts'
+import {
+  type SourceRule,
+  type SourceSettings,
+  sourceRuleLimits,
+  type Wording,
+} from '@holdfast/api/contract/source-rules'
+import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
+import type { Actor } from '../commands.ts'
+import type { PersonRecord } from '../directory.ts'
+import { coreSupports } from '../feature-gates.ts'
+import { postingChannels } from '../program-channels.ts'
+import { sourceOf } from '../sources.ts'
 import { storeSetting } from '../store-setting.ts'
 import { demandProgramManager, programOf } from './tokens.ts'
 
@@ -17,34 +27,123 @@ const auditLimits = {
 interface RulesPayload extends Partial<SourceSettings> {
   program: string
   version?: number | undefined
+  /** Confirmed in the same commit. */
+  wordings?: Wording[] | undefined
+}
+
+interface WordingsPayload {
+  program: string
+  confirm: Wording[]
+  /** IDs. A wording that is also in `confirm` is withdrawn. */
+  withdraw: string[]
 }
 
 /** The API's schema gives the fields of a rule a fixed order. */
 const isEqual = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)
 
-const setRules: Handler<RulesPayload> = (applying, { program: id, version, ...changes }, actor) => {
+function managedSource(applying: Applying, id: string, actor: Actor): PersonRecord {
   demandProgramManager(applying, actor)
   const program = programOf(applying, id)
   demand(rulesRefusal(program))
-  const { settings } = applying.directory
-  const key = `alarms.source.${program.id}` as const
-  if (version !== undefined && version !== settings.version(key))
+  return program
+}
+
+const setRules: Handler<RulesPayload> = (applying, { program: id, version, ...changes }, actor) => {
+  const program = managedSource(applying, id, actor)
+  const before = sourceOf(applying.directory, program.id)
+  if (version !== undefined && version !== before.version)
     refuse('conflict', msg`Someone else changed the rules of this source; reload them and try again.`)
-  const before = settings.get(key)
   const { rules = before.rules, presets = before.presets, keysSpanTopics = before.keysSpanTopics } = changes
-  const after = { ...before, rules, presets, keysSpanTopics }
-  if (isEqual(before, after)) return
-  storeSetting(applying, key, after)
-  applying.audit(actor, {
-    action: 'token.rules-changed',
-    target: program.id,
-    detail: {
-      name: program.name,
-      ...ruleChanges(before.rules, rules),
-      ...(!isEqual(before.presets, presets) && { presets, previousPresets: before.presets }),
-      ...(before.keysSpanTopics !== keysSpanTopics && { keysSpanTopics }),
-    },
-  })
+  // A member of the previous release ignores the other fields.
+  const isSupported = coreSupports(applying.directory, 'sourceWordings')
+  const gated: typeof changes = isSupported ? changes : {}
+  const { isLog = before.isLog, encoding = before.encoding, examples = before.examples } = gated
+  if (isSupported) demandOwnChannels(applying, program, rules)
+  const detail = {
+    ...ruleChanges(before.rules, rules),
+    ...(!isEqual(before.presets, presets) && { presets, previousPresets: before.presets }),
+    ...(before.keysSpanTopics !== keysSpanTopics && { keysSpanTopics }),
+    ...(before.isLog !== isLog && { isLog }),
+    ...(before.encoding !== encoding && { encoding }),
+    ...(!isEqual(before.examples ?? [], examples ?? []) && { exampleCount: examples?.length }),
+  }
+  if (Object.keys(detail).length > 0) {
+    storeSetting(applying, `alarms.source.${program.id}`, {
+      rules,
+      presets,
+      keysSpanTopics,
+      isLog,
+      encoding,
+      examples,
+    })
+    applying.audit(actor, {
+      action: 'token.rules-changed',
+      target: program.id,
+      detail: { name: program.name, ...detail },
+    })
+  }
+  if (gated.wordings) changeWordings(applying, program, { confirm: gated.wordings, withdraw: [] }, actor)
+}
+
+/** A stored rule may keep a channel that the source has left, so that it does not block other changes. */
+function demandOwnChannels(
+  { directory }: Applying,
+  program: PersonRecord,
+  rules: readonly SourceRule[],
+): void {
+  const stored = sourceOf(directory, program.id).rules
+  const own = new Set(postingChannels(directory, program).map(({ id }) => id))
+  const index = rules.findIndex(
+    (rule) =>
+      rule.channel !== undefined && !own.has(rule.channel) && !stored.some((each) => isEqual(each, rule)),
+  )
+  if (index >= 0)
+    refuse(
+      'bad-request',
+      msg`The channel of rule ${index + 1} is not one of the channels of ${program.name}.`,
+    )
+}
+
+const setWordings: Handler<WordingsPayload> = (applying, { program: id, ...change }, actor) => {
+  // A member of the previous release refuses the unknown command with this code.
+  if (!coreSupports(applying.directory, 'sourceWordings'))
+    refuse('internal', 'Wordings can be confirmed when every node of the cluster has been updated.')
+  changeWordings(applying, managedSource(applying, id, actor), change, actor)
+}
+
+function changeWordings(
+  applying: Applying,
+  { id: sourceId, name, status }: PersonRecord,
+  { confirm, withdraw }: Omit<WordingsPayload, 'program'>,
+  actor: Actor,
+): void {
+  if (status === 'erased') refuse('not-found', `There is no source ${name}.`)
+  const { wordings } = applying.directory
+  const unwanted = new Set(withdraw)
+  const counts = { confirmed: 0, withdrawn: 0 }
+  for (const id of unwanted) {
+    if (!wordings.has(sourceId, id)) continue
+    applying.run('DELETE FROM wording WHERE sourceId = ? AND id = ?', sourceId, id)
+    applying.changed('wording', `${sourceId} ${id}`)
+    counts.withdrawn += 1
+  }
+  for (const { id, rule, text } of confirm) {
+    if (wordings.has(sourceId, id) || unwanted.has(id)) continue
+    if (wordings.of(sourceId).size >= sourceRuleLimits.wordings)
+      refuse(
+        'too-many',
+        msg`${name} can have at most ${sourceRuleLimits.wordings} confirmed wordings; withdraw some first.`,
+      )
+    applying.run(
+      'INSERT INTO wording (sourceId, id, rule, text, confirmedBy, confirmedAt) VALUES (?, ?, ?, ?, ?, ?)',
+      ...[sourceId, id, rule, text, actor.id, applying.at],
+    )
+    applying.changed('wording', `${sourceId} ${id}`)
+    counts.confirmed += 1
+  }
+  // The texts are left out, because an auditor may not be allowed to read the source's channels.
+  if (counts.confirmed + counts.withdrawn > 0)
+    applying.audit(actor, { action: 'token.wordings-changed', target: sourceId, detail: { name, ...counts } })
 }
 
 /** An edited rule appears as removed and added. */
@@ -74,4 +173,5 @@ function compare(rules: readonly SourceRule[], others: readonly SourceRule[]) {
 
 export const sourceRuleHandlers = {
   'source.setRules': { apply: setRules, by: 'person' },
+  'source.setWordings': { apply: setWordings, by: 'person' },
 } satisfies Handlers

@@ -1,9 +1,10 @@
 /** The records that an edge node needs to accept a program's posts during an outage, even the first. See DESIGN.md. */
 
-import type { WireRecord } from '../../../edge/link/protocol.ts'
+import type { ReplicaPosition, WireRecord } from '../../../edge/link/protocol.ts'
 import { columnsOf } from '../../../edge/link/replicated-tables.ts'
 import { may } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord, SessionRecord } from '../../../state/directory.ts'
+import { supports } from '../../../state/feature-gates.ts'
 import { assignedChannels } from '../../../state/program-channels.ts'
 import { type SettingKey, scopeOf } from '../../../state/settings/table.ts'
 import { hasRingingRule, siteAlertRules } from '../../../state/site-alert-rules.ts'
@@ -31,13 +32,37 @@ export class SitePrograms {
   #sentAlertRules = ''
   /** By program ID: the value of `program.routes.` that this link has carried, as JSON. */
   readonly #sentRoutes = new Map<string, string>()
+  /** The sources whose wordings the edge node has. It receives their changes, so that a new link need not copy them again. */
+  #withWordings = new Set<string>()
+  #edgeVersion = ''
 
   constructor(options: SiteProgramsOptions) {
     this.#o = options
   }
 
+  /** @param isKnown the edge node keeps its records; otherwise it gets a full copy */
+  begin({ edgeVersion = '', wordings }: ReplicaPosition, isKnown: boolean): void {
+    this.#edgeVersion = edgeVersion
+    this.#withWordings = new Set(isKnown ? wordings : [])
+  }
+
+  hasWordings(sourceId: string): boolean {
+    return this.#withWordings.has(sourceId)
+  }
+
+  /** All wordings of a source that posts at the site, unless the edge node has them. */
+  missingWordings(sourceId: string): { kind: 'wording'; id: string }[] {
+    if (this.hasWordings(sourceId) || !supports(this.#edgeVersion, 'sourceWordings')) return []
+    if (!this.#postsAtSite(sourceId)) return []
+    this.#withWordings.add(sourceId)
+    return [...this.#o.directory.wordings.of(sourceId).keys()].map((id) => ({
+      kind: 'wording',
+      id: `${sourceId} ${id}`,
+    }))
+  }
+
   /** The records to send with a channel, whose programs may be new to the site. */
-  dueWith(channel: ChannelRecord): { kind: 'session' | 'setting'; id: string }[] {
+  dueWith(channel: ChannelRecord): { kind: 'session' | 'setting' | 'wording'; id: string }[] {
     const { directory } = this.#o
     const added = new Set<string>()
     for (const program of directory.programs())
@@ -55,6 +80,7 @@ export class SitePrograms {
     return [
       ...(hasRingingRule(directory, channel.no) ? [{ kind: 'setting' as const, id: 'alerts.config' }] : []),
       ...settings.map((id) => ({ kind: 'setting' as const, id })),
+      ...[...added].flatMap((id) => this.missingWordings(id)),
       ...tokens.map(({ id }) => ({ kind: 'session' as const, id })),
       ...withUser.map((id) => ({ kind: 'setting' as const, id: `snmp.user.${id}` })),
     ]

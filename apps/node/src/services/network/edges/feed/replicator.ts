@@ -130,6 +130,7 @@ export class Replicator {
     this.#receiptsAfter = { index: since + 1, row: 0 }
     const due = new Set(this.#due.map(({ id }) => id))
     this.sessions.begin(position, directory)
+    this.#programs.begin(position, isKnown)
     for (const session of directory.sessions.values()) {
       if (!this.sessions.has(session)) continue
       this.#people.add(session.personId)
@@ -343,7 +344,11 @@ export class Replicator {
       if (channel === undefined) return []
       if (!this.#isInScope(channel)) return this.#leave(channel)
       if (!this.has(channel.no)) this.#begin(channel)
-      this.#due.push(...this.#programs.dueWith(channel))
+      for (const change of this.#programs.dueWith(channel)) this.#due.push(change)
+    } else if (kind === 'wording') {
+      const [sourceId = ''] = keyOf(kind, id)
+      for (const change of this.#programs.missingWordings(sourceId)) this.#due.push(change)
+      if (!this.#programs.hasWordings(sourceId)) return []
     } else if (kind === 'setting') {
       const snmpUser = this.#programs.setting(id)
       if (snmpUser !== null) return snmpUser

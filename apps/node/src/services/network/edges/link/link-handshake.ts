@@ -52,6 +52,7 @@ export const positionSchema = z.object({
     profiles: z
       .object({ isEmpty: z.boolean(), missingPictures: z.array(z.string().max(64)).max(mostMissingPictures) })
       .optional(),
+    wordings: z.array(z.string().max(64)).optional(),
     left: z.array(z.int().min(0)).optional(),
     stale: z.array(z.int().min(0)).max(mostStale).optional(),
     unrecorded: z.array(z.string().length(64)).max(maxUnrecorded).optional(),
