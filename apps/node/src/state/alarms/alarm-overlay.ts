@@ -1,3 +1,4 @@
+import { foldKey, isSameKey } from '@holdfast/api/contract/key-case'
 import {
   type Acknowledgement,
   type Alarm,
@@ -5,6 +6,7 @@ import {
   type AlarmStore,
   type Collector,
   isCollector,
+  isUnderKey,
   type Origin,
   subkeySeparator,
 } from './alarm.ts'
@@ -47,7 +49,7 @@ export class AlarmOverlay implements AlarmStore {
 
   latestWithKey(origin: Origin, key: string): Alarm | undefined {
     const queued = this.#merged([], keyTerm(origin, key)).findLast(
-      ({ seq, alarmKey }) => seq === 0 && alarmKey === key,
+      ({ seq, alarmKey }) => seq === 0 && isSameKey(alarmKey, key),
     )
     return queued ?? this.get(this.#base.latestWithKey(origin, key)?.id ?? '')
   }
@@ -59,8 +61,7 @@ export class AlarmOverlay implements AlarmStore {
 
   unclearedWithKey(origin: Origin, key: string): Alarm[] {
     return this.#merged(this.#base.unclearedWithKey(origin, key), keyTerm(origin, key)).filter(
-      ({ alarmKey, clearedAt }) =>
-        clearedAt === null && (alarmKey === key || alarmKey?.startsWith(key + subkeySeparator)),
+      ({ alarmKey, clearedAt }) => clearedAt === null && isUnderKey(alarmKey, key),
     )
   }
 
@@ -140,4 +141,5 @@ export class AlarmOverlay implements AlarmStore {
 
 const isOpen = ({ closed }: Alarm): boolean => closed === null
 const term = ({ channelNo, senderNo }: Origin, detail = ''): string => `${channelNo} ${senderNo} ${detail}`
-const keyTerm = (origin: Origin, key: string): string => term(origin, `key ${key.split(subkeySeparator)[0]}`)
+const keyTerm = (origin: Origin, key: string): string =>
+  term(origin, `key ${foldKey(key).split(subkeySeparator)[0]}`)

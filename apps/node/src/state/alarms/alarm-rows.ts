@@ -10,15 +10,19 @@ import type { MessageData } from '@holdfast/api/contract/message-data'
 import { prepared, type Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { RowReader } from '../authors.ts'
+import type { Directory } from '../directory.ts'
+import { coreSupports } from '../feature-gates.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import {
   type Acknowledgement,
   type Alarm,
   type AlarmSource,
   type Collector,
+  isUnderKey,
   type Origin,
   subkeySeparator,
 } from './alarm.ts'
+import { storedSpellings } from './key-spellings.ts'
 import { storedRecords } from './timeline-rows.ts'
 import type { TimelineRecord } from './timeline-spans.ts'
 
@@ -85,13 +89,16 @@ export type AlarmCursor = Pick<Alarm, 'at' | 'channelNo' | 'seq'>
 /** With a plain `?`, SQLite plans many sorted queries again on every call. */
 const openOfOrigin = 'closeReason IS NULL AND channelNo = +? AND senderNo = +?'
 
+const bySeq = (a: Pick<Alarm, 'seq'>, b: Pick<Alarm, 'seq'>): number => a.seq - b.seq
+
 /** Every answer to a roll call reads the same long list. */
 let parsedRecipients: { text: string; people: readonly number[] } = { text: '[]', people: [] }
 
 export class AlarmRows implements AlarmSource {
-  readonly #rows: RowReader
+  readonly #rows: RowReader & { directory?: Directory }
 
-  constructor(rows: RowReader) {
+  /** @param rows with `directory` in the state machine, whose lookups must agree with those of every other core node */
+  constructor(rows: RowReader & { directory?: Directory }) {
     this.#rows = rows
   }
 
@@ -141,23 +148,25 @@ export class AlarmRows implements AlarmSource {
     return this.#select(where, JSON.stringify(channelNos), at, at, channelNo, seq, limit)
   }
 
-  previousWithKey({ channelNo, senderNo, alarmKey, seq }: Alarm): Alarm | undefined {
-    const where = 'channelNo = +? AND senderNo = +? AND alarmKey = +? AND seq < +? ORDER BY seq DESC LIMIT 1'
-    return this.#select(where, channelNo, senderNo, alarmKey, seq || Number.MAX_SAFE_INTEGER)[0]
+  previousWithKey(alarm: Alarm): Alarm | undefined {
+    const seq = alarm.seq || Number.MAX_SAFE_INTEGER
+    return this.#withKey(alarm, alarm.alarmKey, 'AND seq < +? ORDER BY seq DESC LIMIT 1', seq).at(-1)
   }
 
-  nextWithKey({ channelNo, senderNo, alarmKey, seq }: Alarm): Alarm | undefined {
-    const where = 'channelNo = +? AND senderNo = +? AND alarmKey = +? AND seq > +? ORDER BY seq LIMIT 1'
-    return this.#select(where, channelNo, senderNo, alarmKey, seq)[0]
+  nextWithKey(alarm: Alarm): Alarm | undefined {
+    return this.#withKey(alarm, alarm.alarmKey, 'AND seq > +? ORDER BY seq LIMIT 1', alarm.seq)[0]
   }
 
-  /** How often a fault has returned within this alarm's timer, up to 999. */
-  countReturns({ channelNo, senderNo, alarmKey, seq, timer }: Alarm): number {
-    if (timer === null || alarmKey === null) return 0
+  /** How often a fault has returned within this alarm's timer, up to 999 for each spelling of its key. */
+  countReturns(alarm: Alarm): number {
+    const { channelNo, senderNo, alarmKey, seq, timer } = alarm
+    if (timer === null) return 0
     const sql = `SELECT count(*) AS count FROM (SELECT id, timer FROM alarm WHERE channelNo = +? AND senderNo = +? AND alarmKey = +?
       AND seq < +? ORDER BY seq DESC LIMIT 999) WHERE ifnull(timer, id) = ?`
-    const args = [channelNo, senderNo, alarmKey, seq || Number.MAX_SAFE_INTEGER, timer]
-    return this.#rows.all<{ count: number }>(sql, ...args)[0]?.count ?? 0
+    const before = seq || Number.MAX_SAFE_INTEGER
+    return this.#spellings(alarm, alarmKey)
+      .flatMap((key) => this.#rows.all<{ count: number }>(sql, channelNo, senderNo, key, before, timer))
+      .reduce((sum, { count }) => sum + count, 0)
   }
 
   openIn(channelNo: number): Alarm[] {
@@ -202,13 +211,8 @@ export class AlarmRows implements AlarmSource {
     return this.#select(where, channelNo, senderNo, digest)[0]
   }
 
-  latestWithKey({ channelNo, senderNo }: Origin, key: string): Alarm | undefined {
-    return this.#select(
-      'channelNo = ? AND senderNo = ? AND alarmKey = ? ORDER BY seq DESC LIMIT 1',
-      channelNo,
-      senderNo,
-      key,
-    )[0]
+  latestWithKey(origin: Origin, key: string): Alarm | undefined {
+    return this.#withKey(origin, key, 'ORDER BY seq DESC LIMIT 1').at(-1)
   }
 
   openCollector({ channelNo, senderNo }: Origin, kind: Collector): Alarm | undefined {
@@ -216,13 +220,16 @@ export class AlarmRows implements AlarmSource {
     return this.#select(`${openOfOrigin} AND ${filter} ORDER BY +seq DESC LIMIT 1`, channelNo, senderNo)[0]
   }
 
-  unclearedWithKey({ channelNo, senderNo }: Origin, key: string): Alarm[] {
-    const prefix = key + subkeySeparator
+  unclearedWithKey(origin: Origin, key: string): Alarm[] {
     const where = `channelNo = ? AND senderNo = ? AND clearedAt IS NULL AND alarmKey BETWEEN ? AND ?
-      AND (+closeReason IS NULL OR reportedAt IS NOT NULL) ORDER BY +seq`
-    return this.#select(where, channelNo, senderNo, key, `${prefix}\u{10ffff}`).filter(
-      ({ alarmKey }) => alarmKey === key || alarmKey?.startsWith(prefix),
-    )
+      AND (+closeReason IS NULL OR reportedAt IS NOT NULL)`
+    const { channelNo, senderNo } = origin
+    return this.#spellings(origin, key)
+      .flatMap((from) =>
+        this.#select(where, channelNo, senderNo, from, `${from}${subkeySeparator}\u{10ffff}`),
+      )
+      .filter(({ alarmKey }) => isUnderKey(alarmKey, key))
+      .sort(bySeq)
   }
 
   escalationsOf(id: string, state: 'all' | 'open' = 'all'): Alarm[] {
@@ -340,6 +347,25 @@ export class AlarmRows implements AlarmSource {
   countAcknowledged(id: string): number {
     const sql = 'SELECT count(*) AS count FROM acknowledgement WHERE alarmId = ?'
     return this.#rows.all<{ count: number }>(sql, id)[0]?.count ?? 0
+  }
+
+  #spellings({ channelNo, senderNo }: Origin, key: string | null): string[] {
+    const { directory } = this.#rows
+    if (key === null) return []
+    if (directory && !coreSupports(directory, 'followState')) return [key]
+    const sql = `SELECT alarmKey FROM alarm WHERE channelNo = +? AND senderNo = +? AND alarmKey >= +? ORDER BY alarmKey LIMIT 1`
+    return storedSpellings(
+      key,
+      (from) => this.#rows.all<{ alarmKey: string }>(sql, channelNo, senderNo, from)[0]?.alarmKey,
+    )
+  }
+
+  /** Selects from the alarms with each spelling of a key. @returns them oldest first */
+  #withKey(origin: Origin, key: string | null, rest: string, ...args: unknown[]): Alarm[] {
+    const where = `channelNo = +? AND senderNo = +? AND alarmKey = +? ${rest}`
+    return this.#spellings(origin, key)
+      .flatMap((spelling) => this.#select(where, origin.channelNo, origin.senderNo, spelling, ...args))
+      .sort(bySeq)
   }
 
   #select(where: string, ...args: unknown[]): Alarm[] {

@@ -270,3 +270,21 @@ test('in a storm, different faults stay separate, and the limit expires the leas
     'expired',
   ])
 })
+
+test.each([
+  ['pump 3\nplc', 'Pump 3\nPLC', 'PUMP 3'],
+  ['kühlraum süd', 'KÜHLRAUM SÜD', 'Kühlraum Süd'],
+  ['αντλίας', 'ΑΝΤΛΊΑΣ', 'Αντλίας'],
+])('the key %j is the same fault in any case, also in a queue', (first, second, third) => {
+  const { send, alarm, state, clear, overlay, perform } = setUp()
+  const others = ['Pump 30', 'pump 2', 'Kühlraum'].map((alarmKey) => send('Other', { alarmKey }))
+  const sent = send('Fault', { alarmKey: first })
+  expect(alarm(send('Fault', { alarmKey: second }))).toMatchObject({ seq: sent.seq, alarmKey: first })
+  const site = overlay()
+  perform(anna, { t: 'send', body: 'OK', alarmKey: third, allClear: true }, (entry) => site.apply(entry))
+  expect([site.alarms.get(alarm(sent).id).state, state(sent)]).toEqual(['cleared', 'cleared'])
+  const returned = send('Fault', { alarmKey: second })
+  expect(alarm(returned)).toMatchObject({ alarmKey: second, timer: alarm(sent).id })
+  clear({ alarmKey: third })
+  expect([returned, ...others].map(state)).toEqual(['cleared', 'ringing', 'ringing', 'ringing'])
+})

@@ -1,12 +1,18 @@
 /** An alarm's state, and the storage interface that the rules need. People and channels are identified by their numbers. */
 import { hash } from 'node:crypto'
 import type { AckRequest, AlarmState, CloseReason } from '@holdfast/api/contract/alarm-state'
+import { isSameKey } from '@holdfast/api/contract/key-case'
 import type { FaultData } from '@holdfast/api/contract/operations'
 
 /** Entries that are queued at a site have positions above this, and so after every sequence. */
 export const queuedPositions = 2 ** 32
 /** An all-clear also covers the keys that extend its own with this separator. */
 export const subkeySeparator = '\n'
+
+/** Whether `alarmKey` is `key` or extends it, in any case. */
+export const isUnderKey = (alarmKey: string | null | undefined, key: string): boolean =>
+  isSameKey(alarmKey?.slice(0, key.length), key) &&
+  (alarmKey?.[key.length] ?? subkeySeparator) === subkeySeparator
 
 export interface Alarm {
   /** `alarmId` of its message. */
@@ -163,6 +169,7 @@ export interface AlarmSource {
   countOpen(origin: Origin): number
   /** The newest open alarm with this content and no key. */
   openWithDigest(origin: Origin, digest: string): Alarm | undefined
+  /** Keys are compared without case. */
   latestWithKey(origin: Origin, key: string): Alarm | undefined
   /** The newest open alarm that collects further reports. */
   openCollector(origin: Origin, kind: Collector): Alarm | undefined

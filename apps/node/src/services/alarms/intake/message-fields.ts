@@ -2,6 +2,7 @@
 
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import type { Caller } from '@holdfast/api/contract/calls'
+import { isSameKey } from '@holdfast/api/contract/key-case'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import { durationValue, msg, type NodeText, timeValue } from '@holdfast/api/contract/node-text'
@@ -71,7 +72,7 @@ export function alarmFields(
   const { content, ...options } = terms.fault
   const unstored = { id: alarmId({ from: alarm.programId, id: listedId(alarm, channel.id) }), revision: null }
   const isOver =
-    occasion.later.some((each) => each.kind === 'all-clear' && each.key === alarm.key) &&
+    occasion.later.some((each) => each.kind === 'all-clear' && isSameKey(each.key, alarm.key)) &&
     alarmAges.has(hearingTimer(unstored))
   const fault = {
     ...options,

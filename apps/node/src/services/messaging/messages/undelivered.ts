@@ -2,6 +2,7 @@
 
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { isSameKey } from '@holdfast/api/contract/key-case'
 import { limits } from '@holdfast/api/contract/limits'
 import type {
   MessageSettle,
@@ -151,7 +152,7 @@ export class Undelivered {
     const { db, directory } = this.#o
     const alarm = AlarmRows.of(db)
       .openOf(directory.channels.get(row.channelId)?.no ?? 0, this.#person(row.personId).no)
-      .find((open) => open.alarmKey === alarmKey)
+      .find((open) => isSameKey(open.alarmKey, alarmKey))
     return alarm !== undefined && this.#hasNewerReport(row, alarmKey, alarm.seq)
   }
 

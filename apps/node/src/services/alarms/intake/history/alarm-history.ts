@@ -10,6 +10,7 @@
 import type Database from 'better-sqlite3'
 import * as z from 'zod'
 import type { Clock } from '../../../../platform/clock.ts'
+import { prefixGlob } from '../../../../state/alarms/key-spellings.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { seqOf } from '../../../../state/keys.ts'
 import type { Received, SpooledAlarm } from '../alarm.ts'
@@ -44,7 +45,7 @@ const prepare = (db: Database.Database) => ({
         AND (at >= :since OR (at >= :stampedSince AND instr(data, :stamp)))`,
   ),
   withKey: db.prepare(
-    `${select} WHERE key IN (SELECT key FROM ${searched}) AND instr(data ->> 'alarmKey', :key) = 1`,
+    `${select} WHERE key IN (SELECT key FROM ${searched}) AND data ->> 'alarmKey' GLOB :key`,
   ),
 })
 
@@ -86,7 +87,7 @@ export class AlarmHistory implements History {
       mayBeCopy && alarm.kind === 'all-clear' && alarm.terms.alarmKey !== undefined
         ? effectOfAllClear(
             comparison,
-            this.#read('withKey', { ...range, key: alarm.key }),
+            this.#read('withKey', { ...range, key: prefixGlob(alarm.key) }),
             alarm.appliedSeqs?.[channel] ?? 0,
           )
         : 'none'

@@ -1,4 +1,5 @@
 /** The stored messages of a device, as core and edge nodes compare them with a new alarm. */
+import { isSameKey } from '@holdfast/api/contract/key-case'
 import { hashOf, hasOwnState, protocolNames, type Received, type SpooledAlarm } from '../alarm.ts'
 
 export const historyLimits = {
@@ -84,7 +85,11 @@ export function mayReplace(alarm: Received): (entry: Entry) => boolean {
   return (entry) =>
     entry.fingerprint !== fingerprint &&
     !isOther(entry) &&
-    !(hasOwnState(alarm) && entry.alarmKey?.startsWith(alarm.key) === false)
+    !(
+      hasOwnState(alarm) &&
+      entry.alarmKey &&
+      !isSameKey(entry.alarmKey.slice(0, alarm.key.length), alarm.key)
+    )
 }
 
 /** A stream is a device's address, the `id` that a request's body names, or else 1 request with its retries. */

@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { HoldfastError, TextError } from '@holdfast/api/contract/errors'
+import { foldKey } from '@holdfast/api/contract/key-case'
 import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Standing } from '../../../../data/standing.ts'
 import { readOnlyAdvice } from '../../../../log/etcd/why-read-only.ts'
@@ -303,7 +304,8 @@ function nextOf(lane: Lane): Waiting {
   /** The keys of the skipped alarms, and whether one of them must not be overtaken. */
   const skipped = new Map<string, boolean>()
   for (const entry of lane.waiting) {
-    const { key, kind, subject } = entry.alarm
+    const { kind, subject } = entry.alarm
+    const key = foldKey(entry.alarm.key)
     const isOrdered = kind !== 'fault' || skipped.get(key) === true
     if (!lane.round?.has(subject) && !(isOrdered && skipped.has(key))) return entry
     skipped.set(key, isOrdered)
