@@ -251,7 +251,7 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
     await expect(rows('Active')).not.toContainText('Overdue')
   })
 
-  await test.step('removing a member hands back the fault that they have taken', async () => {
+  await test.step('a fault rings again when its taker is removed', async () => {
     await rows('Active').getByRole('button', acknowledge).press('Enter')
     await post('Gate open', { ack, alarmKey: 'gate' })
     await rows('Active').filter({ hasText: 'Gate open' }).getByRole('button', acknowledge).press('Enter')
@@ -262,9 +262,9 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
     await sigrid.page.getByRole('button', { name: /^Show \d+ members/ }).click()
     await sigrid.page.getByRole('button', { name: 'Manage Ingrid Holm' }).click()
     await sigrid.page.getByRole('menuitem', { name: 'Remove from channel' }).click()
-    await expect(sigrid.page.getByRole('dialog')).toContainText(/becomes a gap.*handed back.*Gate open/)
+    await expect(sigrid.page.getByRole('dialog')).toContainText(/becomes a gap.*ring again/)
     await sigrid.page.getByRole('button', { name: 'Remove', exact: true }).click()
-    await expect(message(sigrid.page, 'Gate open')).toContainText('Handed back by')
+    await expect(message(sigrid.page, 'Gate open')).toContainText('Not cleared')
   })
 })
 

@@ -187,6 +187,7 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
       { maxLength: 2 },
     ),
   }),
+  'alarm.createSender': fc.constant({}),
   'alarm.expire': fc.record({ ids: fc.array(hash, { maxLength: 2 }) }),
   'message.expireOrphans': fc.constant({}),
   'message.expireUndelivered': fc.constant({}),

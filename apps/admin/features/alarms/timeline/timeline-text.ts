@@ -17,7 +17,7 @@ const titles: Record<Exclude<TimelineEventName, 'sent'>, string> = {
   spooled: t`Waits in the spool, not yet stored`,
   opened: t`Alarm raised`,
   revised: t`Alarm updated`,
-  reopened: t`Not cleared in time, rings again`,
+  reopened: t`Still active, rings again`,
   'handed-back': t({ message: 'Handed back', context: 'timeline' }),
   'escalation-requested': t`Escalation requested`,
   escalated: t({ message: 'Escalated', context: 'timeline' }),

@@ -1,13 +1,10 @@
 'use client'
 import type { ChannelMembership } from '@holdfast/api/contract/channels'
-import { isManager } from '@holdfast/api/contract/permissions/facts'
 import { t } from '@lingui/core/macro'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api } from '../../../lib/api.ts'
-import { failureOf } from '../../../lib/errors.ts'
 import { isPaged } from '../../../live/channels/member-pages.ts'
-import { useTakenFaults } from './taken-faults.tsx'
 
 /** A person or a group that is about to be removed. */
 export interface Removal {
@@ -29,9 +26,6 @@ export function ChannelRemoveMember({
   onClose,
 }: RemoveProps) {
   const toasts = useToasts()
-  const taken = useTakenFaults(channel.id, id, channel.myRole !== undefined)
-  // Staff outside the channel cannot read its faults, and a group's members may have other memberships.
-  const isUnlisted = kind === 'groups' || !isManager(channel)
   const remove = async () => {
     const omitMembers = isPaged(channel)
     const after = await api.channels.removeMembers.mutate({ id: channel.id, [kind]: [id], omitMembers })
@@ -47,7 +41,6 @@ export function ChannelRemoveMember({
         title: t`${name} is still a member`,
         text: t`The group ${group} is in this channel.`,
       })
-    else await taken.handBack((error) => toasts.failure(failureOf(error)))
   }
   return (
     <ConfirmDialog
@@ -58,7 +51,6 @@ export function ChannelRemoveMember({
           : t`Remove the group ${name} from ${{ channel: channel.title }}?`
       }
       confirm={t`Remove`}
-      isReady={!taken.isLoading}
       run={remove}
       onClose={onClose}
     >
@@ -75,10 +67,7 @@ export function ChannelRemoveMember({
             {channel.kind === 'open' && t`Anyone can join an open channel again.`}
           </p>
           <p>{t`Any duty shift in this channel that nobody else holds becomes a gap, in which alarms ring the whole channel.`}</p>
-          {taken.consequence ??
-            (isUnlisted && (
-              <p>{t`Faults that they have taken stay taken until someone hands them back or clears them.`}</p>
-            ))}
+          <p>{t`Active faults that they have taken ring again for the other members.`}</p>
         </>
       )}
     </ConfirmDialog>

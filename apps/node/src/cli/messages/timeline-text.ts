@@ -64,7 +64,7 @@ function reasonText(row: TimelineEvent): string | false | undefined {
     case 'spooled':
       return 'the node could not store the report yet'
     case 'reopened':
-      return 'taken, but not cleared in time'
+      return 'taken, but still active'
     case 'escalated':
       return [row.channel && `to #${row.channel}`, row.reason && 'for a request for help']
         .filter(Boolean)

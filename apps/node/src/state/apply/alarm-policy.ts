@@ -1,7 +1,14 @@
 /** Saves a channel's escalation steps and alarm templates, and prepares every target, so that a site can escalate during an outage. */
 
+import { hash } from 'node:crypto'
 import type { AlarmPolicySet, AlarmTemplate, EscalationStep } from '@holdfast/api/contract/alarm-policy'
-import { demandPolicyManager, pauseOf, type StoredStep, type TargetAuthor } from '../alarm-policy.ts'
+import {
+  demandPolicyManager,
+  newAlarmSender,
+  pauseOf,
+  type StoredStep,
+  type TargetAuthor,
+} from '../alarm-policy.ts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import { admit, may } from '../conversation.ts'
@@ -48,6 +55,18 @@ export function ensureSender(applying: Applying, { id, name }: PolicyPayload['ne
   storeSetting(applying, 'alarms.sender', id)
   return personOf(applying, id)
 }
+
+/** The program that reopens and announces alarms, which is created at its first use. */
+export function alarmSender(applying: Applying, actor: Actor, seed = ''): PersonRecord {
+  const { directory, at } = applying
+  const id = `p_${hash('sha256', `${seed} ${at}`).slice(0, 20)}`
+  return (
+    directory.people.get(directory.settings.get('alarms.sender') ?? '') ??
+    ensureSender(applying, newAlarmSender(directory, id), actor)
+  )
+}
+
+const createSender: Handler<Record<string, never>> = (applying, _, actor) => void alarmSender(applying, actor)
 
 /** @returns the ID of the person's direct conversation with the sender */
 function preparePerson({ applying, actor, sender, kept }: Saving, id: string): string {
@@ -195,5 +214,6 @@ const setPolicy: Handler<PolicyPayload> = (applying, p, actor) => {
 }
 
 export const alarmPolicyHandlers = {
+  'alarm.createSender': { apply: createSender, by: 'node' },
   'alarmPolicy.set': { apply: setPolicy, by: 'person' },
 } satisfies Handlers

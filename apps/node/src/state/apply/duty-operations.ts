@@ -5,7 +5,6 @@ import { deadlineValue } from '@holdfast/api/contract/duration'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { operations } from '@holdfast/api/contract/operations'
-import { newAlarmSender } from '../alarm-policy.ts'
 import { faultKeyOf } from '../alarms/alarm.ts'
 import { AlarmRows } from '../alarms/alarm-rows.ts'
 import { alarmRefOf } from '../alarms/alarm-view.ts'
@@ -16,7 +15,7 @@ import { afterRelease, afterTake } from '../duty/roles.ts'
 import { afterSilenceOperation, type Silence } from '../duty/silences.ts'
 import type { Operation } from '../operations/codec.ts'
 import { storeSetting } from '../store-setting.ts'
-import { ensureSender } from './alarm-policy.ts'
+import { alarmSender } from './alarm-policy.ts'
 import { actorOf, timeOf } from './alarms.ts'
 import { append, type Stored, storedBefore, writtenByNode } from './entries.ts'
 
@@ -103,10 +102,7 @@ export const applySilence = withNotice((applying, operation, by) => {
   const after = afterSilenceOperation({ directory, alarms: new AlarmRows(applying) }, before, operation, at)
   if (after === before) return null
   // The alarm program reopens the faults that outlast the silence.
-  if (directory.settings.get('alarms.sender') === null) {
-    const id = `p_${hash('sha256', `${target} ${applying.at}`).slice(0, 20)}`
-    ensureSender(applying, newAlarmSender(directory, id), actor)
-  }
+  alarmSender(applying, actor, target)
   storeSetting(applying, `alarms.silences.${target}`, after)
   const {
     source,

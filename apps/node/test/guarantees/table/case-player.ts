@@ -183,8 +183,10 @@ export class CasePlayer {
         })
       case 'deleteMessage':
         return await this.#perform(owner, { t: 'delete', ...targetOf(await this.#listed(owner, 'open')) })
-      case 'shelve': {
-        const { shelveKey: key } = await this.#listed(this.#account(action.by), 'open')
+      case 'shelve':
+      case 'shelveTaken': {
+        const state = action.t === 'shelve' ? 'open' : 'taken'
+        const { shelveKey: key } = await this.#listed(this.#account(action.by), state)
         const fields = { source, key, forMs: action.forS * 1000, reason: 'Known fault' }
         return await this.#perform(this.#account(action.by), { t: 'silence', ...fields })
       }
@@ -232,6 +234,8 @@ export class CasePlayer {
           id: channel,
           members: [this.#account(action.by).name],
         })
+      case 'suspend':
+        return await owner.api.people.suspend.mutate({ id: this.#account(action.by).id })
       case 'removeRole':
         await owner.api.duty.remove.mutate({ role: this.#role })
         this.#role = ''

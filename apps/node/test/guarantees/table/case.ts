@@ -20,9 +20,9 @@ export type Action =
       by: Person
       answer?: 'safe' | 'help'
     }
-  | { t: 'disconnect' | 'connect' | 'mute' | 'removeMember' | 'takeDuty'; by: Person }
+  | { t: 'disconnect' | 'connect' | 'mute' | 'removeMember' | 'suspend' | 'suspend' | 'takeDuty'; by: Person }
   | { t: 'raise'; by: Person; text: string; rollCall?: true }
-  | { t: 'shelve' | 'override'; by: Person; forS: number }
+  | { t: 'shelve' | 'shelveTaken' | 'override'; by: Person; forS: number }
   | { t: 'silence'; forS: number; key?: string; isForEverySource?: true }
   /** Ends the case's oldest silence. */
   | { t: 'endSilence'; atCore?: true }

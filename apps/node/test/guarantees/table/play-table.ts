@@ -45,6 +45,8 @@ class Table {
   readonly #time: SimulatedTime
   readonly #facility: Facility
   readonly #people: { account: Account; credential: Credential }[] = []
+  /** A suspension ends a person's sessions and pagers, so later runs need other people. */
+  readonly #suspended = new Set<string | undefined>()
   #isDiskFull = false
   #serial = 0
 
@@ -106,10 +108,10 @@ class Table {
   async #setUp(condition: Condition, cases: readonly Case[], shared: Pick<Cast, 'ledger' | 'setOutage'>) {
     const { owner, core, site } = this.#facility
     const place = condition === 'cut link' ? site : core
-    const needed = cases.flatMap(peopleOf).length
+    const needed = cases.flatMap(peopleOf).length + this.#suspended.size
     const numbers = Array.from({ length: needed }, (_, index) => index + 1).slice(this.#people.length)
     this.#people.push(...(await inBatches(numbers, (number) => this.#addPerson(number))))
-    const free = [...this.#people]
+    const free = this.#people.filter(({ account }) => !this.#suspended.has(account.id))
     const phoneAt = (node: ModelNode) => {
       const { account, credential } = free.shift() as (typeof free)[number]
       return new Phone(shared.ledger, { ...account, node, api: node.api(account.token) }, credential)
@@ -126,6 +128,9 @@ class Table {
         address: addressOf(1, serial),
       })
     })
+    for (const { subject, cast } of players)
+      for (const { action } of subject.steps)
+        if (action.t === 'suspend') this.#suspended.add(cast.phones[action.by]?.account.id)
     await inBatches(players, (player) => player.setUp())
     await inBatches(
       players.flatMap(({ cast }) => Object.values(cast.phones)),

@@ -26,7 +26,7 @@ interface AlarmOutput extends BoardListener, Pick<AlarmListener, 'ring'> {
 
 interface AlarmRuntimeOptions
   extends Omit<EscalatorOptions, 'board' | 'ages' | 'clock' | 'standing' | 'conversations'>,
-    Pick<ReopenerOptions, 'roster'>,
+    Pick<ReopenerOptions, 'roster' | 'remoteCore'>,
     Pick<AlarmAlertsOptions, 'alerts' | 'db' | 'presence'> {
   conversations: EscalatorOptions['conversations'] & ReopenerOptions['conversations']
   liveAlarms: AlarmBoard

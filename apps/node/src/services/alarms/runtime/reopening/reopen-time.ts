@@ -1,11 +1,10 @@
 import type { Alarm, AlarmSource } from '../../../../state/alarms/alarm.ts'
-import { needsClearing } from '../../../../state/alarms/alarm-states.ts'
-import type { Directory } from '../../../../state/directory.ts'
+import { needsClearing, stateOf } from '../../../../state/alarms/alarm-states.ts'
 import { matches, subjectOf } from '../../../../state/duty/silences.ts'
 import type { Roster } from '../../duty/roster.ts'
+import { hasOwner, type OwnershipOptions } from './ownership.ts'
 
-export interface ReopenOptions {
-  directory: Directory
+export interface ReopenOptions extends OwnershipOptions {
   roster: Pick<Roster, 'silences'>
 }
 
@@ -21,27 +20,24 @@ export const isTakenFault = (options: ReopenOptions, source: AlarmSource, alarm:
     ? reopenTime(options, source, alarm) !== undefined
     : awaitsClearing(source, alarm)
 
-/** The time at which a taken alarm rings again: after its channel's time to clear it, or at the end of a silence in which it was reported or taken. */
-export function reopenTime(
-  { directory, roster }: ReopenOptions,
-  source: AlarmSource,
-  alarm: Alarm,
-): number | undefined {
-  const { closed, alarmKey, fault, reportedAt, ack } = alarm
+/**
+ * The time at which a taken fault rings again: when it has no owner, at the end of a silence that covers it, or after its channel's
+ * time to clear it. A roll call never does, because that would order another evacuation.
+ */
+export function reopenTime(options: ReopenOptions, source: AlarmSource, alarm: Alarm): number | undefined {
+  const { directory, roster } = options
+  const { closed, ack } = alarm
   const channel = directory.channelsByNo.get(alarm.channelNo)
-  if (closed === null || ack.from === 'all' || channel?.archivedAt !== null) return undefined
+  if (closed === null || ack.rollCall || channel?.archivedAt !== null) return undefined
   const { clearing } = directory.settings.get(`alarms.policy.${channel.id}`)
   const silences = roster
     .silences(channel.id)
     .filter((each) => each.until > closed.at && matches(each, subjectOf(alarm)))
-  // No all-clear can tell whether an event is still active.
-  const wasHeldBack =
-    alarmKey !== null &&
-    !fault?.event &&
-    silences.some(({ at }) => Math.max(closed.at, reportedAt ?? 0) >= at)
-  const dueAt = wasHeldBack
+  const isUnattended =
+    stateOf(alarm) === 'taken' && (silences.length > 0 || !hasOwner(options, source, alarm))
+  const dueAt = isUnattended
     ? closed.at
-    : clearing && closed.at >= clearing.since
+    : clearing && ack.from === 'any' && closed.at >= clearing.since
       ? closed.at + clearing.withinMs
       : undefined
   if (dueAt === undefined || !awaitsClearing(source, alarm)) return undefined

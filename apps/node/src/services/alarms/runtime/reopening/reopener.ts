@@ -1,16 +1,21 @@
 import type Database from 'better-sqlite3'
 import type { Standing } from '../../../../data/standing.ts'
+import type { Proposer } from '../../../../log/proposer.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import { type Alarm, reopenId } from '../../../../state/alarms/alarm.ts'
 import { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
 import { alarmRefOf } from '../../../../state/alarms/alarm-view.ts'
+import { systemActor } from '../../../../state/commands.ts'
 import type { ChannelRecord, PersonRecord } from '../../../../state/directory.ts'
 import { endedSilenceMs } from '../../../../state/duty/silences.ts'
+import { coreSupports } from '../../../../state/feature-gates.ts'
 import { deviceSession } from '../../../../state/newest-token.ts'
 import type { Conversations } from '../../../messaging/messages/conversations.ts'
 import { Agenda } from '../agenda.ts'
 import type { AlarmBoard } from '../alarm-board.ts'
+import { mayActIn } from './ownership.ts'
 import { type ReopenOptions, reopenTime } from './reopen-time.ts'
+import { TakenFaults } from './taken-faults.ts'
 
 const reopenLimits = {
   perRun: 100,
@@ -25,13 +30,15 @@ export interface ReopenerOptions extends ReopenOptions {
   db: Database.Database
   clock: Clock
   conversations: Pick<Conversations, 'perform'>
+  proposer: Pick<Proposer, 'propose'>
   standing: Pick<Standing, 'remoteCore' | 'leads' | 'readOnly'>
 }
 
-/** Reopens the alarms that were taken but not cleared in time: on the leader, and at a site during an outage. */
+/** Reopens each taken fault at its `reopenTime`: on the leader, and at a site during an outage. */
 export class Reopener {
   readonly #o: ReopenerOptions
   readonly #rows: AlarmRows
+  readonly #taken: TakenFaults
   /** By channel number. */
   readonly #agenda: Agenda<number>
 
@@ -39,22 +46,26 @@ export class Reopener {
     this.#o = options
     this.#rows = AlarmRows.of(options.db)
     this.#agenda = new Agenda(options.clock, () => options.directory.channelsByNo.keys())
-    options.board.watch(({ channelNo }) => this.#agenda.wake(channelNo))
+    this.#taken = new TakenFaults(options.db)
+    options.board.watch((alarm) => {
+      this.#taken.changed(alarm)
+      this.#agenda.wake(alarm.channelNo)
+    })
   }
 
   async run(): Promise<void> {
     const { directory, standing, clock, board } = this.#o
-    const sender = directory.people.get(directory.settings.get('alarms.sender') ?? '')
     const isResponsible = standing.remoteCore === null ? standing.leads() : !standing.remoteCore.state.isLive
-    if (sender === undefined || !isResponsible || standing.readOnly() !== null) return
+    if (!isResponsible) this.#taken.reset()
+    if (!isResponsible || standing.readOnly() !== null) return
     const now = clock.now()
     const queued = Map.groupBy(board.overlay.alarms.values(), ({ channelNo }) => channelNo)
     const due: Alarm[] = []
     this.#agenda.run([board.version], (channelNo) => {
       const channel = directory.channelsByNo.get(channelNo)
-      if (channel === undefined || channel.kind === 'direct') return Infinity
+      if (channel === undefined) return Infinity
       const all = [...this.#candidates(channel, now), ...(queued.get(channelNo) ?? [])]
-      let waitMs: number = reopenLimits.lookaheadMs
+      let waitMs = channel.kind === 'direct' ? Infinity : reopenLimits.lookaheadMs
       for (const alarm of new Map(all.map((each) => [each.id, each])).values()) {
         const dueInMs = (reopenTime(this.#o, board.overlay, alarm) ?? Infinity) - now
         if (dueInMs <= 0) due.push(alarm)
@@ -62,12 +73,25 @@ export class Reopener {
       }
       return waitMs
     })
-    await Promise.all(due.slice(0, reopenLimits.perRun).map((alarm) => this.#reopen(alarm, sender)))
+    const sender = due.length > 0 && (await this.#sender())
+    if (sender)
+      await Promise.all(due.slice(0, reopenLimits.perRun).map((alarm) => this.#reopen(alarm, sender)))
   }
 
-  *#candidates({ id, no }: ChannelRecord, now: number): Generator<Alarm> {
+  /** A facility without escalation, duty roles or silences has no alarm program yet. */
+  async #sender(): Promise<PersonRecord | undefined> {
+    const { directory, standing, proposer } = this.#o
+    const stored = () => directory.people.get(directory.settings.get('alarms.sender') ?? '')
+    if (stored() === undefined && standing.remoteCore === null && coreSupports(directory, 'faultOwners'))
+      await proposer.propose('alarm.createSender', systemActor, {})
+    return stored()
+  }
+
+  *#candidates({ id, no, kind }: ChannelRecord, now: number): Generator<Alarm> {
     const { directory, roster } = this.#o
     const { overdueMs, lookaheadMs } = reopenLimits
+    yield* this.#taken.heldBy(no, (personNo) => !mayActIn(directory, no, personNo))
+    if (kind === 'direct') return
     const { clearing } = directory.settings.get(`alarms.policy.${id}`)
     if (clearing) {
       const latest = now - clearing.withinMs
@@ -76,7 +100,10 @@ export class Reopener {
     const ending = roster
       .silences(id)
       .filter(({ until }) => until <= now + lookaheadMs && until > now - endedSilenceMs)
-    if (ending.length > 0) yield* this.#rows.takenSince(no, Math.min(...ending.map(({ at }) => at)))
+    for (const [source, silences] of Map.groupBy(ending, ({ source }) => source)) {
+      const senderNo = directory.people.get(source ?? '')?.no ?? null
+      yield* this.#taken.takenBefore(no, senderNo, Math.max(...silences.map(({ until }) => until)))
+    }
   }
 
   #reopen(alarm: Alarm, sender: PersonRecord): Promise<void> {

@@ -1,0 +1,134 @@
+/** An active fault always has an owner: after a change of people, at a handover, and at the end of shelving or maintenance. */
+import {
+  acknowledge,
+  type Case,
+  containing,
+  endSilence,
+  pause,
+  quiet,
+  ring,
+  ringing,
+  silence,
+  wait,
+  withField,
+} from './case.ts'
+import { mail, mqtt, syslog } from './inputs.ts'
+
+const onDuty = { members: 'ab', holder: 'a' } as const
+/** These cases change a setting, which needs the core. */
+const only: Case['only'] = ['healthy node']
+const tripping = [
+  containing('tripped', 'ring', { key: '{before}' }),
+  containing('running', 'clear', { key: '{before}' }),
+]
+const taken = (text: string) => [ring('a', syslog(text, 3), text), acknowledge()]
+
+const peopleCases: Case[] = [
+  {
+    ...{ id: 'holder_suspended', title: 'the holder takes a fault and is suspended', ...onDuty, only },
+    rules: [containing('high temperature', 'ring', { key: '{before}', readings: true })],
+    steps: [
+      ...[ring('a', mail('Vaccine fridge high temperature 9.1 C'), '9.1 C'), acknowledge()],
+      ring('b', { t: 'suspend', by: 'a' }, 'Vaccine fridge'),
+    ],
+  },
+  {
+    ...{ id: 'holder_suspended_ringing', title: 'the holder is suspended while it rings', ...onDuty, only },
+    steps: [
+      ring('a', syslog('Dialysis water conductivity high', 3), 'Dialysis'),
+      ring('b', { t: 'suspend', by: 'a' }, 'Dialysis'),
+    ],
+  },
+  {
+    ...{ id: 'taker_removed', title: 'the taker is removed, and there is no duty role', members: 'ab', only },
+    rules: tripping,
+    steps: [
+      ...[ring('ab', syslog('Chiller 1 tripped'), 'Chiller 1'), acknowledge('a', { reminds: 'b' })],
+      ...[ring('b', { t: 'removeMember', by: 'a' }, 'Chiller 1'), acknowledge('b'), pause(10)],
+    ],
+  },
+  {
+    ...{ id: 'taker_copy', title: 'a supervisor who is no member owns a fault until suspended', only },
+    ...{ escalates: true, rules: tripping, alarmRule: ringing(15) },
+    steps: [
+      ring('ac', syslog('Boiler tripped'), 'Boiler', { forS: 20 }),
+      ...[acknowledge('c', { reminds: 'a' }), pause(20), ring('a', { t: 'suspend', by: 'c' }, 'Boiler')],
+    ],
+  },
+  {
+    ...{ id: 'forgot', title: 'a taken fault rings again after the time to clear it' },
+    ...{ rules: tripping, clearWithinMs: 30_000 },
+    steps: [...taken('Sump pump tripped'), ring('a', wait, 'Sump pump', { forS: 30 })],
+  },
+  {
+    ...{ id: 'duty_offline', title: "the holder's phone is out of Wi-Fi", ...onDuty, only },
+    steps: [
+      ...[...taken('Steriliser 2 cycle aborted'), quiet({ t: 'disconnect', by: 'a' }, { forS: 1 })],
+      ring('b', syslog('Boiler 1 lockout', 3), 'Boiler 1', { forS: 35 }),
+    ],
+  },
+]
+
+const fire = [
+  containing('RESTORE', 'clear', { key: '{after}' }),
+  containing('FIRE', 'ring', { key: '{after}', priority: 'urgent' }),
+]
+const points = [
+  withField('state', 'alarm', 'ring', { key: '{point}' }),
+  withField('state', 'normal', 'clear', { key: '{point}' }),
+]
+const point = (name: string, state: string, more = {}) => mqtt('bms/alarms', { point: name, state, ...more })
+const shelve = (forS: number) => ({ t: 'shelve', by: 'a', forS }) as const
+
+const silenceCases: Case[] = [
+  {
+    ...{ id: 'maintenance', title: 'of 2 tested zones, 1 is still in alarm at the end', rules: fire },
+    steps: [
+      ...[silence(), quiet(syslog('FIRE Zone 3 Kitchen')), quiet(syslog('RESTORE Zone 3 Kitchen', 5))],
+      ...[quiet(syslog('FIRE Zone 4 Laundry')), ring('a', endSilence, 'Laundry'), acknowledge(), pause(20)],
+    ],
+  },
+  {
+    ...{ id: 'maintenance_taken', title: 'a fault was taken before the maintenance', rules: tripping },
+    steps: [...taken('Fan 1 tripped'), silence(), ring('a', endSilence, 'Fan 1'), acknowledge(), pause(10)],
+  },
+  {
+    ...{ id: 'shelve_taken', title: 'a fault was taken before it was shelved', rules: tripping },
+    steps: [
+      ...[...taken('Fan 2 tripped'), quiet({ t: 'shelveTaken', by: 'a', forS: 20 }), pause(8)],
+      ...[ring('a', wait, 'Fan 2', { forS: 10 }), acknowledge(), pause(10)],
+    ],
+  },
+  {
+    ...{ id: 'shelve', title: 'a shelved fault repeats, returns and becomes urgent', rules: points },
+    steps: [
+      ...[ring('a', point('AHU-1 filter', 'alarm'), 'AHU-1'), quiet(shelve(3600))],
+      ...['alarm', 'normal', 'alarm'].map((state) => quiet(point('AHU-1 filter', state))),
+      ...[ring('a', point('Theatre 2 pressure', 'alarm'), 'Theatre 2'), acknowledge()],
+      ring(
+        'a',
+        point('AHU-1 filter', 'alarm', { priority: 'urgent', text: 'filter collapsed' }),
+        'collapsed',
+      ),
+    ],
+  },
+  {
+    ...{ id: 'shelve', title: 'shelving ends while the fault is active', rules: points },
+    steps: [
+      ...[ring('a', point('AHU-9 frost', 'alarm'), 'AHU-9'), quiet(shelve(20))],
+      ring('a', wait, 'AHU-9', { forS: 20 }),
+    ],
+  },
+]
+
+const loadCases: Case[] = [
+  {
+    ...{ id: 'nurse_mail', title: 'a cord is pulled again 3 s after its acknowledgement' },
+    steps: [
+      ...[ring('a', mail('Emergency call WC Ward 2'), 'WC Ward 2'), acknowledge('a', { forS: 3 })],
+      ring('a', mail('Emergency call WC Ward 2'), 'WC Ward 2'),
+    ],
+  },
+]
+
+export const ownerCases: Case[] = [...peopleCases, ...silenceCases, ...loadCases]
