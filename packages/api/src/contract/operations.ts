@@ -80,8 +80,12 @@ export const faultSchema = z.object({
   members: memberList.optional(),
   /** The members that have recovered, each with its end time in the same form. An all-clear that names them ends no others. */
   resolved: memberList.optional(),
-  /** The report names every active member of its group, so the others are over. */
+  /** A hash that identifies the monitor which reports the members. */
+  reporter: memberName.optional(),
+  /** The report names every active member that its `reporter` has, so that monitor's other members are over. */
   isWholeGroup: z.literal(true).optional(),
+  /** How long the fault has been active, by the sender's own counter. */
+  activeS: z.int().min(0).optional(),
   /** The report marks the beginning of a fault, or an all-clear may have been missed. It is never a repeat. */
   begins: z.literal(true).optional(),
   /** The sender's own severity, whatever priority a rule sets. A higher number is worse. */

@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto'
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import type { MessageData } from '@holdfast/api/contract/message-data'
-import { alarmDataSchema } from '@holdfast/api/contract/operations'
+import { alarmDataSchema, type FaultData } from '@holdfast/api/contract/operations'
 import type { Directory } from '../directory.ts'
+import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from '../operations/codec.ts'
 import type { AlarmMessage } from './alarm.ts'
 import type { AlarmRows } from './alarm-rows.ts'
@@ -17,6 +18,13 @@ export const digestOf = (
     .update(JSON.stringify([body, occurrence, files]))
     .digest('base64url')
     .slice(0, 22)
+
+/** The fields that every node of the core reads. */
+function readableFault(fault: FaultData | undefined, directory: Directory): FaultData | undefined {
+  if (fault === undefined || coreSupports(directory, 'followState')) return fault
+  const { begins, severity, wording, isWholeGroup, reporter, activeS, ...readable } = fault
+  return readable
+}
 
 /**
  * A `send` operation as the alarm rules see it.
@@ -46,6 +54,7 @@ export function alarmMessageOf(
     clearsUntil: (data as MessageData).intake?.clearsUntil,
     isSilenced: data.silenced === true,
     digest: digestOf(operation, fields),
+    fault: readableFault(fields.fault, directory),
     ack: ack && { withinMs: ack.withinMs, from: ack.from, ...(isRollCall && { rollCall: true }) },
     escalates: escalates && {
       id: original?.id ?? alarmId(escalates),

@@ -193,14 +193,13 @@ const limited = (texts: Alarm['earlier']): Alarm['earlier'] =>
   texts.toSpliced(1, Math.max(0, texts.length - alarmLimits.earlierTexts))
 
 function faultOf(message: AlarmMessage, alarm?: Alarm): Fault {
-  const members = membersAfter(alarm, message)
   const { event, readings, latching = alarm?.fault?.latching } = message.fault ?? {}
   return {
     ...(event && { event }),
     ...(readings && { readings }),
     ...(latching && { latching }),
     ...(alarm && message.priority < alarm.priority && { loweredTo: message.priority }),
-    ...(members.length > 0 && { members }),
+    ...membersAfter(alarm, message),
   }
 }
 

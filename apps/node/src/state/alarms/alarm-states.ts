@@ -1,7 +1,7 @@
 /** The 4 states of an alarm, after ISA-18.2, and the effect of a report in each. docs/concepts/ringing.md has the same table. */
 import { type AlarmState, isUnacknowledged } from '@holdfast/api/contract/alarm-state'
 import { type Alarm, type AlarmMessage, isClearable, isReopened, strictestTerms } from './alarm.ts'
-import { membersOf } from './alarm-members.ts'
+import { hasRestarted, membersOf } from './alarm-members.ts'
 
 export const alarmLimits = {
   /** Open alarms of one sender in one channel. Beyond it, the oldest of the lowest priority expires. */
@@ -87,6 +87,7 @@ function kindOf(alarm: Alarm, message: AlarmMessage): ReportKind {
   const active = new Map(alarm.fault?.members)
   const isReading = message.fault?.readings && members.every(([name, since]) => active.get(name) === since)
   if (message.digest !== alarm.digest && !isReading) return 'change'
+  if (hasRestarted(alarm, message)) return 'repeat'
   const isNamed = members.length > 0 && members.every(([, since]) => since !== '')
   const takenMs = Math.max(0, message.at - (alarm.closed?.at ?? message.at))
   return isNamed || takenMs < (message.fault?.ringAgainMs ?? 0) ? 'known' : 'repeat'

@@ -94,7 +94,7 @@ export interface Sighting {
 }
 
 /** What the alarm's reports said about it. */
-export interface Fault extends Pick<FaultData, 'event' | 'readings' | 'latching' | 'isOver'> {
+export interface Fault extends Pick<FaultData, 'event' | 'readings' | 'latching' | 'isOver' | 'activeS'> {
   /** It collects the events of a maintenance silence. */
   summary?: true | undefined
   /** The last `clearAlarm`. It applies while `at` is the alarm's `clearedAt`. */
@@ -103,6 +103,8 @@ export interface Fault extends Pick<FaultData, 'event' | 'readings' | 'latching'
   loweredTo?: number | undefined
   /** The occurrence of each active member. A fault that is no group has the 1 member `''`, if its source names the occurrence. */
   members?: FaultData['members']
+  /** By member, the monitor that last reported it. */
+  reporters?: Record<string, string> | undefined
 }
 
 export interface HelpRequest {
