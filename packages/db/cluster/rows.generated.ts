@@ -462,6 +462,22 @@ export interface Tables {
     event: string
     hash: Buffer
   }
+  source: {
+    id: string
+    version: number
+    rules: string
+    presets: string
+    keysSpanTopics: number
+    isLog: number | null
+    encoding: string | null
+    examples: string | null
+    alarmRule: string | null
+    heartbeatEveryMs: number | null
+    heartbeatSetAt: number | null
+    channels: string | null
+    snmpUser: string | null
+    routes: string | null
+  }
   wording: {
     sourceId: string
     id: string

@@ -33,6 +33,7 @@ const recordOf: Record<string, (row: Row) => string> = {
   alarm: (row) => `alarm ${row.id}`,
   alarm_recipients: (row) => `alarm_recipients ${row.id}`,
   acknowledgement: (row) => `acknowledgement ${row.personNo} ${row.alarmId}`,
+  source: (row) => `source ${row.id}`,
   wording: (row) => `wording ${row.sourceId} ${row.id}`,
   preference: (row) => `preference ${row.personId} ${row.channelId}`,
 }

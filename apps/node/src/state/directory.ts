@@ -15,6 +15,7 @@ import type { RecordKind } from './effects.ts'
 import type { IdentityRecord } from './identities/identity.ts'
 import { MemberJournal } from './member-journal.ts'
 import { Settings } from './settings/settings.ts'
+import { SourceTable } from './source-table.ts'
 import { Wordings } from './wordings.ts'
 
 export interface PersonRecord
@@ -106,6 +107,7 @@ export class Directory {
   readonly devices = new IndexedMap<DeviceRecord>()
   readonly devicesByThumbprint = new Map<string, DeviceRecord>()
   readonly settings = new Settings()
+  readonly sources: SourceTable
   readonly wordings: Wordings
   readonly nodes = new Map<string, NodeRecord>()
   readonly edges = new Map<string, EdgeRecord>()
@@ -120,6 +122,7 @@ export class Directory {
 
   constructor(db: Database.Database) {
     this.db = db
+    this.sources = new SourceTable(db)
     this.wordings = new Wordings(db)
   }
 
@@ -154,6 +157,7 @@ export class Directory {
     for (const row of this.all<DeviceRecord>(select.device)) this.putDevice(row)
     for (const row of this.all<NodeRecord>(select.node)) this.nodes.set(row.id, row)
     for (const row of this.all<EdgeRow>(select.edge)) this.putEdge(row)
+    this.sources.load()
     this.wordings.load()
   }
 
@@ -168,6 +172,7 @@ export class Directory {
     else if (kind === 'session') this.refreshSession(id)
     else if (kind === 'device') this.refreshDevice(id)
     else if (kind === 'setting') this.refreshSetting(id)
+    else if (kind === 'source') this.sources.refresh(id)
     else if (kind === 'wording') this.wordings.refresh(id)
     else if (kind === 'node') {
       const row = this.one<NodeRecord>(`${select.node} WHERE id = ?`, id)

@@ -59,6 +59,8 @@ export type RecordKind =
   | 'set_aside'
   /** A user's preferences for a channel; the id is the user's and the channel's, with a space between. */
   | 'preference'
+  /** The id is that of the source's account. */
+  | 'source'
   /** A confirmed wording; the id is its source's and its own, with a space between. */
   | 'wording'
   /** An alarm was opened, changed or removed; the id is its `alarmId`. Only the first acknowledgement changes it. */

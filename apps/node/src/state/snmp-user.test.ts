@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { idOf, TestMachine } from './machine-fixture.ts'
-import { snmpUserOf } from './snmp-user.ts'
+import { snmpUserOf } from './sources.ts'
 
 const done = { value: null }
 const refused = (code: string) => ({ refused: [code, expect.any(String)] })

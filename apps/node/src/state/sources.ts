@@ -8,7 +8,6 @@ import {
   strictestSource,
 } from '@holdfast/api/contract/permissions/sources'
 import type { SourceRule, SourceSettings } from '@holdfast/api/contract/source-rules'
-import type { DeviceRule } from '@holdfast/api/contract/tokens'
 import { prepared } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { alertChannelIds, isBuiltIn } from './built-in-programs.ts'
@@ -16,19 +15,18 @@ import { may } from './conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from './directory.ts'
 import { coreSupports } from './feature-gates.ts'
 import { assignedChannels, isSource } from './program-channels.ts'
+import type { SourceRecord, StoredSnmpUser } from './source-table.ts'
 
-export interface SourceRecord extends SourceSettings {
-  /** The number of changes to its `SourceSettings`. */
-  version: number
-  alarmRule: DeviceRule | null
-}
+export type { SourceRecord }
 
 /** The whole record of a source, by its account's ID. Callers must not modify it. */
-export const sourceOf = ({ settings }: Pick<Directory, 'settings'>, id: string): SourceRecord => ({
-  ...settings.get(`alarms.source.${id}`),
-  version: settings.version(`alarms.source.${id}`),
-  alarmRule: settings.get(`alarms.rule.${id}`),
-})
+export const sourceOf = ({ sources }: Pick<Directory, 'sources'>, id: string): SourceRecord => sources.get(id)
+
+/** A device's SNMPv3 user, in the form that the core stores. */
+export function snmpUserOf(directory: Pick<Directory, 'sources'>, id: string): StoredSnmpUser | null {
+  const { snmpUser } = sourceOf(directory, id)
+  return snmpUser && 'sealed' in snmpUser ? snmpUser : null
+}
 
 /** Whether a rule has a condition or an option that the previous release lacks. */
 export const isGatedRule = ({ when, channel, delayMs, ack }: SourceRule): boolean =>

@@ -1,5 +1,6 @@
 import type { Applying } from './applying.ts'
 import type { SettingKey, SettingValue } from './settings/table.ts'
+import { type SourceRecord, writeSource } from './source-table.ts'
 
 /** Replaces a replicated setting, whose version counts the changes. */
 export function storeSetting<Key extends SettingKey>(
@@ -14,6 +15,12 @@ export function storeSetting<Key extends SettingKey>(
     applying.at,
   )
   applying.changed('setting', key)
+}
+
+/** Sets some fields of a source. */
+export function storeSource(applying: Applying, id: string, fields: Partial<SourceRecord>): void {
+  writeSource(applying.db, id, fields)
+  applying.changed('source', id)
 }
 
 export function deleteSetting(applying: Applying, key: SettingKey): void {

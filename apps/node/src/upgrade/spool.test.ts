@@ -4,7 +4,7 @@ import { upgradeSpool } from './spool.ts'
 
 const ack = { withinMs: 60_000, from: 'any' }
 const directory = {
-  settings: { get: (key) => (key === 'alarms.rule.p_1' ? { ack, minPriority: 'high' } : null) },
+  sources: { get: (id) => ({ alarmRule: id === 'p_1' ? { ack, minPriority: 'high' } : null }) },
 }
 const record = { programId: 'p_1', kind: 'fault', key: 'k', text: 'Hot', priority: 'high', run: 'periodic' }
 const upgrade = (changes, adopt = vi.fn()) => upgradeSpool(changes, { directory, incidents: { adopt } })

@@ -31,7 +31,7 @@ const alarmSchema = z.looseObject({
 })
 
 export interface SpoolUpgradeOptions {
-  directory: Pick<Directory, 'settings'>
+  directory: Pick<Directory, 'sources'>
   incidents: { adopt(incidents: readonly [code: string, Incident][]): void }
 }
 
@@ -58,7 +58,7 @@ const isOutdated = (row: unknown): boolean =>
   typeof row === 'object' && row !== null && (!('terms' in row) || ('run' in row && row.run === 'periodic'))
 
 /** A record without terms gets them from its source's alarm rule, as 0.4.0 would have done when it posted the alarm. */
-function upgradeAlarm(row: unknown, { settings }: SpoolUpgradeOptions['directory']): unknown {
+function upgradeAlarm(row: unknown, { sources }: SpoolUpgradeOptions['directory']): unknown {
   const { data } = alarmSchema.safeParse(row)
   // The journal counts it as damaged.
   if (data === undefined) return row
@@ -66,7 +66,7 @@ function upgradeAlarm(row: unknown, { settings }: SpoolUpgradeOptions['directory
   const alarm = { ...data, run: data.run === 'periodic' ? 'begins' : data.run }
   if (data.terms !== undefined) return alarm
   const { programId, kind, key, text, priority } = data
-  const rule = settings.get(`alarms.rule.${programId}`)
+  const rule = sources.get(programId).alarmRule
   const isFault = kind === 'fault' || kind === 'condition'
   const rings = rule && isFault && priorities.indexOf(priority) >= priorities.indexOf(rule.minPriority)
   const former = { key, alarmKey: kind === 'fault' ? extendedKey(key, text) : key }

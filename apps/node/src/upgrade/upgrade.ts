@@ -6,6 +6,7 @@ import { rekeyAlertMutes } from './alert-mutes.ts'
 import { dropConversationNames } from './conversation-names.ts'
 import { dropRetiredSettings } from './retired-settings.ts'
 import { startIdleTimes } from './session-use.ts'
+import { moveSourceSettings } from './source-settings.ts'
 
 export interface UpgradeStep {
   run: (db: Database.Database) => void
@@ -19,6 +20,7 @@ const steps: readonly UpgradeStep[] = [
   { run: startIdleTimes, on: 'core' },
   { run: dropConversationNames, on: 'all' },
   { run: dropRetiredSettings, on: 'all' },
+  { run: moveSourceSettings, on: 'all' },
 ]
 
 /**

@@ -10,6 +10,7 @@ import { networkSchema } from './networks.ts'
 import { ackRequestSchema } from './operations.ts'
 import { type Ability, abilities } from './policy.ts'
 import { type SnmpUserView, snmpUser } from './snmp-users.ts'
+import { sourceSettings } from './source-rules.ts'
 
 const dayMs = 86_400_000
 
@@ -69,6 +70,10 @@ export const tokenCreate = z.object({
   alarmRule: deviceRule.optional(),
   /** The heartbeat interval; only for a program that posts. */
   expectEveryMs: expectEveryMs.optional(),
+  /** Syslog below warning is ignored, unless a rule matches it. */
+  isLog: sourceSettings.shape.isLog,
+  /** The encoding of input that declares none, such as `windows-1252`. Default: UTF-8. */
+  encoding: sourceSettings.shape.encoding,
 })
 export type TokenCreate = z.output<typeof tokenCreate>
 

@@ -204,6 +204,24 @@ const records = {
     ],
   },
   acknowledgement: { scope: 'custom', columns: ['personNo', 'alarmId', 'at', 'site'] },
+  source: {
+    scope: 'custom',
+    columns: [
+      'id',
+      'rules',
+      'presets',
+      'keysSpanTopics',
+      'isLog',
+      'encoding',
+      'alarmRule',
+      'heartbeatEveryMs',
+      'heartbeatSetAt',
+      'channels',
+      'snmpUser',
+      'routes',
+    ],
+    excluded: ['version', 'examples'],
+  },
   // The text may come from a channel that the edge node does not replicate.
   wording: {
     scope: 'custom',

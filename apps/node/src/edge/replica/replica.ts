@@ -14,6 +14,7 @@ import type { ReceiptRow } from '../../state/receipt-row.ts'
 import { hasKeySql, idSql, keyOf, keySql, recordId } from '../../state/record-key.ts'
 import type { SettingKey } from '../../state/settings/table.ts'
 import { currentTimeline } from '../../state/timelines.ts'
+import { markReplicatedLogs, storeFormerSetting } from '../../upgrade/source-settings.ts'
 import { decodeEntry, type ReplicatedEntry } from '../link/entry-codec.ts'
 import {
   maxUnrecorded,
@@ -128,6 +129,8 @@ export class Replica implements RowReader {
         changes.note('person', id)
       }
       for (const frame of frames) this.#store(frame, changes)
+      if (frames.some(({ records }) => records?.some(([kind]) => kind === 'person')))
+        for (const id of markReplicatedLogs(this.#db)) changes.note('source', id)
     })()
     this.#index = frames.at(-1)?.index ?? this.#index
     return { index: this.#index, effects: changes.effects(), hasStale: changes.hasStale }
@@ -259,6 +262,11 @@ export class Replica implements RowReader {
     }
     // A newer core may have more tables and columns. They come again in the full copy after this node's update.
     if (!Object.hasOwn(replicated, record[0] === 'gone' ? record[1] : record[0])) return
+    const source = this.#storeFormerSetting(record)
+    if (source !== null) {
+      changed.note('source', source)
+      return
+    }
     if (record[0] === 'gone') {
       const [, kind, id] = record
       this.#run(`DELETE FROM "${kind}" WHERE ${hasKeySql(kind)}`, ...keyOf(kind, id))
@@ -291,6 +299,15 @@ export class Replica implements RowReader {
       this.#run(fillGroupSql, id, JSON.stringify(record[2]))
     }
     changed.note(kind, id)
+  }
+
+  /** A core of the previous release sends a source as settings. @returns its ID; null: this is another record */
+  #storeFormerSetting(record: WireRecord): string | null {
+    if (record[0] === 'setting')
+      return storeFormerSetting(this.#db, String(record[1][0]), String(record[1][1]))
+    return record[0] === 'gone' && record[1] === 'setting'
+      ? storeFormerSetting(this.#db, record[2], 'null')
+      : null
   }
 
   /** What two records exchange comes with one after the other: who had it gets another one in the same transaction, or is gone. */

@@ -65,7 +65,7 @@ export const consoleQueries = {
       ]),
     ],
   },
-  'equipment.rules': on('audit', 'person', 'setting:alarms.source.', 'setting:alarms.rule.'),
+  'equipment.rules': on('audit', 'person', 'source'),
 
   'storedFiles.list': storedFiles,
   'storedFiles.get': storedFiles,

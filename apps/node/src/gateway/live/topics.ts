@@ -48,14 +48,8 @@ export type Topic =
   | 'certificates'
   | ProcessTopic
 
-/** The settings that decide whether a program is a source, and where. */
-export const sourceTopics: readonly Topic[] = [
-  'setting:program.channels.',
-  'setting:heartbeat.',
-  'setting:alarms.rule.',
-  'setting:alarms.source.',
-  'setting:alerts.config',
-]
+/** The records that decide whether a program is a source, and where. */
+export const sourceTopics: readonly Topic[] = ['source', 'setting:alerts.config']
 
 const prefixes = Object.keys(settingsByPrefix) as (keyof typeof settingsByPrefix)[]
 

@@ -105,8 +105,8 @@ export const alarmChanged = (): HoldfastError =>
 export const canManageAlarm = (alarm: Pick<Alarm, 'senderNo'>, { channel, person }: Participant): boolean =>
   managesAlarm(person, factsOf(channel, person), { isOwn: alarm.senderNo === person.no })
 
-export const isHeartbeatAlarm = ({ settings }: Directory, alarm: Alarm): boolean =>
-  alarm.alarmKey === heartbeatAlarmKey && settings.get(`heartbeat.${senderIdOf(alarm)}`) !== null
+export const isHeartbeatAlarm = ({ sources }: Directory, alarm: Alarm): boolean =>
+  alarm.alarmKey === heartbeatAlarmKey && sources.get(senderIdOf(alarm)).heartbeatEveryMs !== null
 
 /** Marks an alarm whose fault the node itself observes, until that fault is over. */
 export function observedSource(directory: Directory, alarm: Alarm): SourceFacts {

@@ -22,7 +22,7 @@ import { refuseProviderAccount } from '../identities/local-password.ts'
 import { tell } from '../notices.ts'
 import { isPagerSession } from '../pager-session.ts'
 import { dropProfile } from '../profiles.ts'
-import { deleteSetting } from '../store-setting.ts'
+import { storeSource } from '../store-setting.ts'
 import { closeCompleteAlarms } from './alarms.ts'
 import { closeHistory, passwordChosen } from './closed-history.ts'
 import { joinDefaultChannels } from './default-channels.ts'
@@ -263,8 +263,8 @@ const erase: Handler<{ id: string }> = (applying, { id }, actor) => {
   dropGivenPowers(applying, person)
   dropUndelivered(applying, id)
   dropPreferences(applying, id)
-  deleteSetting(applying, `snmp.user.${id}`)
-  deleteSetting(applying, `program.channels.${id}`)
+  // Its rules and their version stay, as they do on a member of the previous release.
+  if (person.can !== null) storeSource(applying, id, { snmpUser: null, channels: null, examples: undefined })
   for (const wording of applying.all<{ id: string }>(
     'DELETE FROM wording WHERE sourceId = ? RETURNING id',
     id,

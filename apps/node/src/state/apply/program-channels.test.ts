@@ -42,7 +42,7 @@ function facility({ hasList = true, program = { can: ['post', 'device'] } } = {}
     ...{ id: panel, name: 'panel', displayName: 'Panel', channels: [guards], networks: ['10.0.0.1'] },
     ...{ token: { id: idOf('t', 1), hash: 'ab', lifeMs: null }, ...program },
   })
-  if (!hasList) sql("DELETE FROM setting WHERE key LIKE 'program.channels.%'")
+  if (!hasList) sql('UPDATE source SET channels = NULL')
   const { directory } = machine.machine
   let channels = 10
   return {

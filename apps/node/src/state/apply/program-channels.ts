@@ -6,7 +6,7 @@ import type { Actor } from '../commands.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import { type History, isChosenForGroup } from '../membership-origins.ts'
 import { assignedChannels, isRouted } from '../program-channels.ts'
-import { storeSetting } from '../store-setting.ts'
+import { storeSource } from '../store-setting.ts'
 
 interface Addition {
   actor: Actor
@@ -23,11 +23,11 @@ export function listPresentChannels(applying: Applying): void {
   const { directory } = applying
   const unlisted = directory
     .programs()
-    .filter(({ id, status }) => status !== 'erased' && !directory.settings.has(`program.channels.${id}`))
+    .filter(({ id, status }) => status !== 'erased' && directory.sources.get(id).channels === null)
     .filter((program) => !isRouted(program) && !isBuiltIn(directory, program.id))
   for (const program of unlisted.sort((a, b) => a.no - b.no)) {
     const ids = assignedChannels(directory, program).map(({ id }) => id)
-    storeSetting(applying, `program.channels.${program.id}`, ids.sort())
+    storeSource(applying, program.id, { channels: ids.sort() })
   }
 }
 
@@ -40,8 +40,7 @@ export function assignChannel(
 ): void {
   if (program.can === null) return
   const { directory } = applying
-  const key = `program.channels.${program.id}` as const
-  const assigned = directory.settings.get(key)
+  const assigned = directory.sources.get(program.id).channels
   const by = directory.people.get(actor.id)
   if (assigned === null || assigned.includes(channel.id) || !(by && maySpeakForServices(by.role))) return
   const history: History = { directory, all: (sql, ...args) => applying.all(sql, ...args) }
@@ -52,7 +51,7 @@ export function assignChannel(
   const isChosen = ({ groupId }: { groupId: string }) =>
     directory.groups.get(groupId)?.members.has(program.id) && isChosenForGroup(history, groupId, program.id)
   if (!isNamed && !groups.some(isChosen)) return
-  storeSetting(applying, key, [...assigned, channel.id])
+  storeSource(applying, program.id, { channels: [...assigned, channel.id] })
   // Forwarding begins with the next message. Only a webhook that returns after a removal continues with its backlog.
   if (program.pushTo !== null)
     applying.run(
@@ -67,12 +66,7 @@ export function assignChannel(
 /** Called for each account that has left a channel, so that a manager cannot undo an owner's removal. */
 export function unassignChannel(applying: Applying, channel: ChannelRecord, program: PersonRecord): void {
   if (program.can === null) return
-  const key = `program.channels.${program.id}` as const
-  const assigned = applying.directory.settings.get(key)
+  const assigned = applying.directory.sources.get(program.id).channels
   if (assigned?.includes(channel.id))
-    storeSetting(
-      applying,
-      key,
-      assigned.filter((id) => id !== channel.id),
-    )
+    storeSource(applying, program.id, { channels: assigned.filter((id) => id !== channel.id) })
 }

@@ -17,7 +17,6 @@ import type { Actor } from '../commands.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import type { RecordKind } from '../effects.ts'
 import { isBroadcast } from '../program-channels.ts'
-import { scopeOf } from '../settings/table.ts'
 import { connectedChannels, isLive, sourceKindOf } from '../sources.ts'
 import { announceRouteChanges, type RouteChange } from './source-notices.ts'
 
@@ -65,14 +64,14 @@ export class SourceGuard {
 
   #dependents(kind: RecordKind, id: string, members?: readonly string[]): readonly string[] {
     const { directory } = this.#applying
-    if (kind === 'person') return [id]
+    if (kind === 'person' || kind === 'source') return [id]
     if (kind === 'session') {
       const sql = 'SELECT personId FROM session WHERE id = ?'
       const session = directory.sessions.get(id) ?? this.#applying.get<{ personId: string }>(sql, id)
       return session ? [session.personId] : []
     }
     if (kind === 'setting') {
-      const program = id === 'alerts.config' ? directory.settings.get(id).senderId : scopeOf(id, 'program')
+      const program = id === 'alerts.config' ? directory.settings.get(id).senderId : null
       return program === null ? [] : [program]
     }
     const channel = kind === 'channel' ? directory.channels.get(id) : undefined
@@ -90,7 +89,7 @@ export class SourceGuard {
     return {
       program,
       source,
-      hasHeartbeat: directory.settings.get(`heartbeat.${id}`) !== null,
+      hasHeartbeat: directory.sources.get(id).heartbeatEveryMs !== null,
       routes: new Map(
         connectedChannels(directory, program).map((each) => [each.id, routeOf(each, program, isRevoked)]),
       ),

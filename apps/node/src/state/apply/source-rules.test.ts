@@ -75,6 +75,27 @@ test("a rule can choose only one of the source's channels", () => {
   expect(site.attempt('source.setRules', to(site.ward))).toBe('done')
 })
 
+test('a rule that the previous release lacks waits for the edge nodes that serve its source', () => {
+  using site = withSource()
+  site.run('edge.invite', {
+    id: site.newId('e'),
+    name: 'far',
+    hash: 'far',
+    lifeMs: 9e9,
+    channels: null,
+    days: null,
+  })
+  const change = { program: site.panel, rules: [{ when: { maxSeverity: 'normal' }, do: 'post' }] }
+  for (const [version, result] of [
+    ['0.5.0', 'conflict'],
+    ['0.6.0', 'done'],
+  ]) {
+    site.db.prepare("UPDATE edge SET key = 'key', version = ?").run(version)
+    site.machine.load()
+    expect(site.attempt('source.setRules', change)).toBe(result)
+  }
+})
+
 test('while a member runs the previous release, the new settings are refused before the log and ignored in it', () => {
   using site = withSource()
   site.setVersion('0.5.0')

@@ -10,10 +10,11 @@ import {
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import type { PersonRecord } from '../directory.ts'
-import { coreSupports } from '../feature-gates.ts'
+import { isServedAt, sitesOf } from '../edge-scope.ts'
+import { coreSupports, supports } from '../feature-gates.ts'
 import { postingChannels } from '../program-channels.ts'
-import { sourceOf } from '../sources.ts'
-import { storeSetting } from '../store-setting.ts'
+import { isGatedRule, sourceOf } from '../sources.ts'
+import { storeSource } from '../store-setting.ts'
 import { demandProgramManager, programOf } from './tokens.ts'
 
 /** A source's rules can take megabytes, and an audit event is kept for ever and forwarded by syslog. */
@@ -58,7 +59,7 @@ const setRules: Handler<RulesPayload> = (applying, { program: id, version, ...ch
   const isSupported = coreSupports(applying.directory, 'sourceWordings')
   const gated: typeof changes = isSupported ? changes : {}
   const { isLog = before.isLog, encoding = before.encoding, examples = before.examples } = gated
-  if (isSupported) demandOwnChannels(applying, program, rules)
+  if (isSupported) demandUsableRules(applying, program, rules)
   const detail = {
     ...ruleChanges(before.rules, rules),
     ...(!isEqual(before.presets, presets) && { presets, previousPresets: before.presets }),
@@ -68,7 +69,8 @@ const setRules: Handler<RulesPayload> = (applying, { program: id, version, ...ch
     ...(!isEqual(before.examples ?? [], examples ?? []) && { exampleCount: examples?.length }),
   }
   if (Object.keys(detail).length > 0) {
-    storeSetting(applying, `alarms.source.${program.id}`, {
+    storeSource(applying, program.id, {
+      version: before.version + 1,
       rules,
       presets,
       keysSpanTopics,
@@ -85,23 +87,32 @@ const setRules: Handler<RulesPayload> = (applying, { program: id, version, ...ch
   if (gated.wordings) changeWordings(applying, program, { confirm: gated.wordings, withdraw: [] }, actor)
 }
 
-/** A stored rule may keep a channel that the source has left, so that it does not block other changes. */
-function demandOwnChannels(
+/** Stored rules are not checked again, so that a channel which the source has left does not block other changes. */
+function demandUsableRules(
   { directory }: Applying,
   program: PersonRecord,
   rules: readonly SourceRule[],
 ): void {
-  const stored = sourceOf(directory, program.id).rules
-  const own = new Set(postingChannels(directory, program).map(({ id }) => id))
-  const index = rules.findIndex(
-    (rule) =>
-      rule.channel !== undefined && !own.has(rule.channel) && !stored.some((each) => isEqual(each, rule)),
+  const stored = new Set(sourceOf(directory, program.id).rules.map((rule) => JSON.stringify(rule)))
+  const channels = postingChannels(directory, program)
+  const hasOutdatedSite = sitesOf(directory).some(
+    (edge) =>
+      !supports(edge.version ?? '', 'sourceWordings') &&
+      channels.some((each) => isServedAt(directory, edge, each)),
   )
-  if (index >= 0)
-    refuse(
-      'bad-request',
-      msg`The channel of rule ${index + 1} is not one of the channels of ${program.name}.`,
-    )
+  for (const [index, rule] of rules.entries()) {
+    if (stored.has(JSON.stringify(rule))) continue
+    if (rule.channel !== undefined && channels.every(({ id }) => id !== rule.channel))
+      refuse(
+        'bad-request',
+        msg`The channel of rule ${index + 1} is not one of the channels of ${program.name}.`,
+      )
+    if (hasOutdatedSite && isGatedRule(rule))
+      refuse(
+        'conflict',
+        msg`Rule ${index + 1} can be saved when the edge nodes that serve ${program.name} have been updated.`,
+      )
+  }
 }
 
 const setWordings: Handler<WordingsPayload> = (applying, { program: id, ...change }, actor) => {

@@ -75,6 +75,8 @@ test('every column of the state that holds a time is known to the way back, or s
     // The next `duty.record` deletes the later periods.
     'duty_period.startedAt',
     'duty_period.endedAt',
+    // It only tells 1 setting of the interval from the next.
+    'source.heartbeatSetAt',
   ]
   const known = [
     ...pastTimes.flatMap(({ table, columns }) => columns.map((column) => `${table}.${column}`)),

@@ -17,9 +17,11 @@ import { type Applying, type Handler, type Handlers, refuse } from '../applying.
 import { isBuiltIn } from '../built-in-programs.ts'
 import type { Actor } from '../commands.ts'
 import type { PersonRecord } from '../directory.ts'
+import { coreSupports } from '../feature-gates.ts'
 import { endless } from '../session-life.ts'
-import { type StoredSnmpUser, snmpUserOf } from '../snmp-user.ts'
-import { deleteSetting, storeSetting } from '../store-setting.ts'
+import type { StoredSnmpUser } from '../source-table.ts'
+import { snmpUserOf } from '../sources.ts'
+import { storeSource } from '../store-setting.ts'
 import { addMembers, groupLike, setMemberRole } from './channels.ts'
 import { closeHistory } from './closed-history.ts'
 import { demandManager } from './members.ts'
@@ -79,6 +81,8 @@ const create: Handler<{
   can: Ability[]
   networks: string[]
   pushTo?: string | undefined
+  isLog?: boolean | undefined
+  encoding?: string | undefined
   token: NewToken
 }> = (applying, p, actor) => {
   demandProgramManager(applying, actor)
@@ -91,9 +95,16 @@ const create: Handler<{
   const facts = [can.join(' '), networks.join(' '), pushTo]
   applying.run('UPDATE person SET can = ?, networks = ?, pushTo = ? WHERE id = ?', ...facts, id)
   applying.changed('person', id)
-  storeSetting(applying, `program.channels.${id}`, p.channels)
-  if (can.includes('device'))
-    storeSetting(applying, `alarms.source.${id}`, { rules: [], presets: [], keysSpanTopics: false })
+  const isDevice = can.includes('device')
+  const isSupported = coreSupports(applying.directory, 'sourceWordings')
+  const chosen = isSupported ? { isLog: p.isLog, encoding: p.encoding } : {}
+  storeSource(applying, id, {
+    channels: p.channels,
+    ...chosen,
+    ...(isDevice && { keysSpanTopics: false, version: 1 }),
+    // A member of the previous release makes this device a log when it is updated, and all members must agree.
+    ...(isDevice && !isSupported && { isLog: true }),
+  })
   const expiresAt = insertToken(applying, id, p.token)
   for (const channel of channels) {
     addMembers(applying, { id: channel.id, members: [id], groups: [] }, actor)
@@ -105,7 +116,17 @@ const create: Handler<{
   applying.audit(actor, {
     action: 'token.created',
     target: id,
-    detail: { name, token: p.token.id, can, channels: p.channels, networks, pushTo: shownUrl, expiresAt },
+    detail: {
+      name,
+      token: p.token.id,
+      can,
+      channels: p.channels,
+      networks,
+      pushTo: shownUrl,
+      expiresAt,
+      ...(chosen.isLog !== undefined && { isLog: chosen.isLog }),
+      ...(chosen.encoding !== undefined && { encoding: chosen.encoding }),
+    },
   })
 }
 
@@ -184,8 +205,7 @@ const setSnmpUser: Handler<{ program: string; user: StoredSnmpUser | null }> = (
   demand(snmpUserRefusal({ name, can }))
   const user =
     p.user ?? snmpUserOf(applying.directory, id) ?? refuse('not-found', `${name} has no SNMPv3 user.`)
-  if (p.user === null) deleteSetting(applying, `snmp.user.${id}`)
-  else storeSetting(applying, `snmp.user.${id}`, user)
+  storeSource(applying, id, { snmpUser: p.user })
   applying.audit(actor, {
     action: p.user === null ? 'token.snmp-user-removed' : 'token.snmp-user-set',
     target: id,
@@ -198,7 +218,7 @@ const setAlarmRule: Handler<{ program: string; alarmRule: DeviceRule | null }> =
   const program = programOf(applying, p.program)
   demand(rulesRefusal(program))
   const { alarmRule: rule } = p
-  storeSetting(applying, `alarms.rule.${program.id}`, rule)
+  storeSource(applying, program.id, { alarmRule: rule })
   applying.audit(actor, {
     action: rule === null ? 'token.alarm-rule-removed' : 'token.alarm-rule-set',
     target: program.id,
@@ -225,7 +245,7 @@ const setHeartbeat: Handler<{ program: string; expectEveryMs: number | null }> =
   const { id, name, can } = programOf(applying, p.program)
   demand(setHeartbeatRefusal({ name, can, isBuiltIn: isBuiltIn(applying.directory, id) }))
   const { expectEveryMs: everyMs } = p
-  storeSetting(applying, `heartbeat.${id}`, everyMs === null ? null : { everyMs, setAt: applying.at })
+  storeSource(applying, id, { heartbeatEveryMs: everyMs, heartbeatSetAt: applying.at })
   applying.audit(actor, {
     action: everyMs === null ? 'token.heartbeat-removed' : 'token.heartbeat-set',
     target: id,

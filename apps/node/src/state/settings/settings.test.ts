@@ -4,7 +4,7 @@ import { facilitySettings } from '../facility-settings.ts'
 import { TestMachine } from '../machine-fixture.ts'
 import type { storeSetting } from '../store-setting.ts'
 import { Settings } from './settings.ts'
-import { declarationOf, scopeOf, settingsByKey, settingsByPrefix } from './table.ts'
+import { channelOfSetting, declarationOf, settingsByKey, settingsByPrefix } from './table.ts'
 
 const declared = Object.entries({ ...settingsByKey, ...settingsByPrefix })
 
@@ -39,16 +39,9 @@ test('edge nodes receive only these settings', () => {
     'duty.role.',
     'duty.holders.',
   ])
-  expect(keysOf('derived')).toEqual(['alerts.site', 'program.routes.'])
+  expect(keysOf('derived')).toEqual(['alerts.site'])
   expect(keysOf('channel')).toEqual(['alarms.policy.', 'alarms.silences.', 'channel.selfAppointed.'])
-  expect(keysOf('program')).toEqual([
-    'alarms.rule.',
-    'alarms.source.',
-    'heartbeat.',
-    'program.channels.',
-    'snmp.user.',
-  ])
-  expect([scopeOf('snmp.user.p_1', 'program'), scopeOf('snmp.user.p_1', 'channel')]).toEqual(['p_1', null])
+  expect([channelOfSetting('alarms.policy.c_1'), channelOfSetting('duty.role.r_1')]).toEqual(['c_1', null])
   expect(declarationOf('constructor')).toBeUndefined()
 })
 
@@ -65,8 +58,8 @@ test.each([
   ['policy', { newRule: true }, false],
   ['policy', { passwordMinLength: 200 }, true],
   ['policy', 'text', true],
-  ['alarms.rule.p_1', null, false],
-  ['alarms.rule.p_1', { ack: { withinMs: 1000, from: 'any' } }, true],
+  ['duty.role.r_1', null, false],
+  ['duty.role.r_1', { name: 'Doctor' }, true],
 ] as const)('%s = %j reads unchanged; invalid: %s', (key, value, isInvalid) => {
   const settings = new Settings()
   settings.load(key, { value: JSON.stringify(value), version: 1 })

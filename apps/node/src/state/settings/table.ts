@@ -10,12 +10,8 @@ import { ldapConfig } from '@holdfast/api/contract/ldap'
 import { oidcConfig } from '@holdfast/api/contract/oidc'
 import { settingsUpdate } from '@holdfast/api/contract/settings'
 import { sharedAddressSchema } from '@holdfast/api/contract/shared-address'
-import { snmpUserView } from '@holdfast/api/contract/snmp-users'
-import { sourceSettings } from '@holdfast/api/contract/source-rules'
-import { deviceRule } from '@holdfast/api/contract/tokens'
 import { drawingSchema, topologySetPicture } from '@holdfast/api/contract/topology'
 import * as z from 'zod'
-import { snmpCredentials } from '../../trust/snmp-keys.ts'
 import { alertConfigSchema, deferredMailSchema, notifiedSchema } from '../alert-settings.ts'
 import { dutyRecordSchema } from '../duty/record.ts'
 import { dutyRoleSchema } from '../duty/roles.ts'
@@ -26,10 +22,10 @@ import { noSiteCertificate, siteCertificateSchema } from '../site-certificate.ts
 import { siteBundleSchema, siteRecordSchema } from '../site-update.ts'
 
 /**
- * The edge nodes that receive a setting: none, all, or those that serve the channel or program in its key.
+ * The edge nodes that receive a setting: none, all, or those that serve the channel in its key.
  * Each edge node writes its own `local` settings. The core computes `derived` ones for each edge node, and does not store them.
  */
-type Edges = 'none' | 'all' | 'channel' | 'program' | 'local' | 'derived'
+type Edges = 'none' | 'all' | 'channel' | 'local' | 'derived'
 
 interface Declaration<Value = unknown> {
   schema: z.ZodType<Value>
@@ -247,22 +243,6 @@ export const settingsByPrefix = {
   'duty.role.': optional(dutyRoleSchema, 'all'),
   /** By duty role: its last recorded holders. It outlasts a removed role until they have been told. */
   'duty.holders.': optional(dutyRecordSchema, 'all'),
-  /** By program. A removed rule is stored as null, so that edge nodes learn of it. */
-  'alarms.rule.': optional(deviceRule, 'program'),
-  /** By program. A new device gets its own row; for a source without one, a key names the same fault in every MQTT topic. */
-  'alarms.source.': setting(sourceSettings, { rules: [], presets: [], keysSpanTopics: true }, 'program'),
-  /** By program. A removed heartbeat is stored as null, so that its alarm is still cleared. */
-  'heartbeat.': optional(z.object({ everyMs: z.number(), setAt: time }), 'program'),
-  /** By program: its assigned channels. */
-  'program.channels.': optional(ids, 'program'),
-  /** By device: its assigned channels, including those that the edge node does not replicate. */
-  'program.routes.': setting(
-    z.array(z.object({ id: text, name: text.nullable(), maySend: z.boolean() })),
-    [],
-    'derived',
-  ),
-  /** By program. The core stores the user with its passwords in `sealed`; edge nodes receive only derived keys. */
-  'snmp.user.': optional(z.union([z.object({ view: snmpUserView, sealed }), snmpCredentials]), 'program'),
   /** By delivery rule, then by `alertKey`. */
   'alerts.notified.': map(notifiedSchema),
   /** By delivery rule, then by mail ID. */
@@ -292,6 +272,6 @@ export function declarationOf(key: string): Declaration | undefined {
   return byKey.get(key) ?? settingsByPrefix[prefixOf(key) as Prefix]
 }
 
-/** The ID of the channel or program that decides which edge nodes receive a setting; null if it has another scope. */
-export const scopeOf = (key: string, scope: 'channel' | 'program'): string | null =>
-  declarationOf(key)?.edges === scope ? key.slice(prefixOf(key)?.length) : null
+/** The ID of the channel that decides which edge nodes receive a setting; null if it has another scope. */
+export const channelOfSetting = (key: string): string | null =>
+  declarationOf(key)?.edges === 'channel' ? key.slice(prefixOf(key)?.length) : null

@@ -16,7 +16,7 @@ import {
   roleOf,
 } from '../../state/membership-origins.ts'
 import { isRouted } from '../../state/program-channels.ts'
-import { storeSetting } from '../../state/store-setting.ts'
+import { storeSetting, storeSource } from '../../state/store-setting.ts'
 
 export const needsMembershipReview = (history: History): boolean =>
   !history.directory.settings.has('membership-review') &&
@@ -28,7 +28,7 @@ export const reviewMemberships: Handler<Record<string, never>> = (applying, _pay
   const history: History = { directory, all: (sql, ...args) => applying.all(sql, ...args) }
   const closed = programsWithoutList(directory).flatMap((program) => {
     const kept = legitimateChannels(history, program).map(({ id }) => id)
-    storeSetting(applying, `program.channels.${program.id}`, kept)
+    storeSource(applying, program.id, { channels: kept })
     return [...directory.channelsOf(program.no)]
       .filter(({ id }) => !kept.includes(id))
       .sort((a, b) => a.no - b.no)
@@ -97,10 +97,10 @@ function legitimateChannels(history: History, program: PersonRecord): ChannelRec
   )
 }
 
-const programsWithoutList = ({ people, settings }: Directory): PersonRecord[] =>
+const programsWithoutList = ({ people, sources }: Directory): PersonRecord[] =>
   [...people.values()]
     .filter((each) => isRouted(each) && each.status !== 'erased')
-    .filter(({ id }) => !settings.has(`program.channels.${id}`))
+    .filter(({ id }) => sources.get(id).channels === null)
     .sort((a, b) => a.no - b.no)
 
 /** Memberships that look as if they were by name, but began with a channel role for a group's member. */

@@ -142,7 +142,7 @@ export class HeartbeatAlarms implements Part {
   }
 
   #recheck(id: string): void {
-    if (this.#o.directory.settings.has(`heartbeat.${id}`)) this.#o.heartbeats.changed.add(id)
+    if (this.#o.directory.sources.get(id).heartbeatSetAt !== null) this.#o.heartbeats.changed.add(id)
   }
 
   #recheckAll(): void {
@@ -259,7 +259,7 @@ export class HeartbeatAlarms implements Part {
   }
 
   #ackOf({ id }: PersonRecord): AckRequest {
-    const rule = this.#o.directory.settings.get(`alarms.rule.${id}`)
+    const rule = this.#o.directory.sources.get(id).alarmRule
     return { withinMs: rule?.ack.withinMs ?? defaultDeadlineMs, from: 'any' }
   }
 }

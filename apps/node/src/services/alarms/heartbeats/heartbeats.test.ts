@@ -3,6 +3,7 @@ import { parseDuration } from '@holdfast/api/contract/duration'
 import { heartbeatIntervalMs } from '@holdfast/api/contract/heartbeats'
 import { expect, test } from 'vitest'
 import { JobClock, startJobs } from '../../../platform/jobs/jobs-fixture.ts'
+import { defaultSource } from '../../../state/source-table.ts'
 import type { Conversations } from '../../messaging/messages/conversations.ts'
 import { testFaults } from '../intake/node-faults-fixture.ts'
 import { HeartbeatAlarms, type HeartbeatAlarmsOptions } from './heartbeat-alarms.ts'
@@ -43,7 +44,7 @@ async function singleNode() {
     directory: {
       ...log.directory,
       edges: new Map(),
-      settings: new Map([['heartbeat.p', { everyMs: 10_000, setAt: 1 }]]),
+      sources: { get: () => ({ ...defaultSource, heartbeatEveryMs: 10_000, heartbeatSetAt: 1 }) },
       programs: () => [program],
       channelsOf: () => state.channels,
       sessionsOf: () => state.tokens,

@@ -55,10 +55,8 @@ export class Heartbeats implements Part {
   /** IDs of the programs whose alarms may differ from their watches. `HeartbeatAlarms` removes them. */
   readonly changed = new Set<string>()
   readonly committed: Listeners = {
-    setting: (keys) => {
-      for (const key of keys)
-        if (key.startsWith('heartbeat.')) this.table.touch(key.slice('heartbeat.'.length))
-        else if (key.startsWith('program.')) this.#requestSweep()
+    source: (ids) => {
+      for (const id of ids) this.table.touch(id)
     },
     person: () => this.#requestSweep(),
     session: () => this.#requestSweep(),

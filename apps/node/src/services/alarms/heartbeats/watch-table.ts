@@ -85,11 +85,10 @@ export class WatchTable {
 
   /** Undefined: the program has no heartbeat. Call `touch` after changing the watch. */
   get(id: string): Watched | undefined {
-    const { people, settings } = this.#o.directory
+    const { people, sources } = this.#o.directory
     const program = people.get(id)
-    const setting = settings.get(`heartbeat.${id}`)
-    if (program === undefined || setting === null) return undefined
-    const { everyMs, setAt } = setting
+    const { heartbeatEveryMs: everyMs, heartbeatSetAt: setAt } = sources.get(id)
+    if (program === undefined || everyMs === null || setAt === null) return undefined
     const entry =
       this.#entries.get(id) ??
       newEntry({ program: id, setAt, version: 0, beatAt: null, site: null, ...noSilence }, this.#observedMs)

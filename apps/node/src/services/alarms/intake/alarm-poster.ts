@@ -139,9 +139,9 @@ export class AlarmPoster {
     const requested = request && directory.channels.get(request.channel)
     if (request) return { channels: requested ? [requested] : [], unreplicated: [] }
     const local = assignedChannels(directory, program)
-    const remote = directory.settings
-      .get(`program.routes.${program.id}`)
-      .filter(({ id }) => !local.some((channel) => channel.id === id))
+    const remote = directory.sources
+      .get(program.id)
+      .routes.filter(({ id }) => !local.some((channel) => channel.id === id))
     const named = new Set(to.flatMap((name) => findByName([...local, ...remote], name)?.id ?? []))
     const isTarget = (id: string, maySend: boolean) => (named.size > 0 ? named.has(id) : maySend)
     return {

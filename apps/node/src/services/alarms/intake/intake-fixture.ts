@@ -18,6 +18,7 @@ import { createLogger } from '../../../platform/logger.ts'
 import { Metrics } from '../../../platform/metrics.ts'
 import { digestOf } from '../../../state/alarms/alarm-message.ts'
 import { messageKey, seqOf } from '../../../state/keys.ts'
+import { defaultSource } from '../../../state/source-table.ts'
 import { TestClock } from '../../../trust/clock-fixture.ts'
 import { Budgets } from '../../messaging/budgets/budgets.ts'
 import { TimelineRecorder } from '../timeline/recorder.ts'
@@ -181,12 +182,8 @@ export class TestFacility {
         channelsOf: () => this.channels,
         channels: new Map(this.channels.map((channel) => [channel.id, channel])),
         findChannel: (name: string) => this.channels.find(({ id }) => id === name),
-        settings: {
-          get: (key: string) =>
-            ({ 'alarms.rule.p_1': this.rule, 'alarms.source.p_1': this.source, 'program.routes.p_1': [] })[
-              key
-            ] ?? null,
-        },
+        settings: { get: () => null },
+        sources: { get: () => ({ ...defaultSource, ...this.source, alarmRule: this.rule }) },
       },
       use: { used: ({ id }: { id: string }) => used.push(id) },
       sleep: async (ms: number) => {

@@ -7,6 +7,7 @@ import { AlarmOverlay } from '../../../state/alarms/alarm-overlay.ts'
 import { AlarmRules } from '../../../state/alarms/alarm-rules.ts'
 import { stateOf } from '../../../state/alarms/alarm-states.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
+import { defaultSource } from '../../../state/source-table.ts'
 import type { Report } from '../rules/report.ts'
 import { NodeFaults, type NodeFaultsOptions } from './node-faults.ts'
 import type { Submission } from './submit.ts'
@@ -31,6 +32,7 @@ export function testFaults({ clock }: { clock: Pick<Clock, 'now'> }) {
     peopleByNo: new Map([[1, program]]),
     channelsByNo: new Map([[1, channel]]),
     settings: { get: () => ({}) },
+    sources: { get: () => defaultSource },
   } as unknown as Directory
   const store = new AlarmOverlay(noAlarms)
   const rules = new AlarmRules(store, directory)

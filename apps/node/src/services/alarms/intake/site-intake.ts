@@ -6,7 +6,7 @@ export function siteIntake(options: Omit<IntakeOptions, 'snmpUsers'>) {
   const { directory, logger } = options
   const snmpUsers = {
     of(id: string) {
-      const user = directory.settings.get(`snmp.user.${id}`)
+      const user = directory.sources.get(id).snmpUser
       return user && 'auth' in user ? user : null
     },
   }

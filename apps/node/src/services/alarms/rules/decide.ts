@@ -21,7 +21,6 @@ import {
   severities,
 } from '@holdfast/api/contract/source-rules'
 import type { DeviceRule } from '@holdfast/api/contract/tokens'
-import type { Directory } from '../../../state/directory.ts'
 import { Matcher } from './match.ts'
 import { presets } from './presets/presets.ts'
 import type { Report } from './report.ts'
@@ -58,11 +57,6 @@ const rulesOfPreset = new Map(
   ]),
 )
 const formatRules: Listed[] = [...rulesOfPreset.values()].flat().filter(({ rule }) => rule.always)
-
-export const sourceOf = ({ settings }: Pick<Directory, 'settings'>, programId: string): Source => ({
-  ...settings.get(`alarms.source.${programId}`),
-  alarmRule: settings.get(`alarms.rule.${programId}`),
-})
 
 export function decide(source: Source, report: Report): Decision {
   const matcher = new Matcher(report)

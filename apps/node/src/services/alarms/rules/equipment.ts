@@ -13,8 +13,9 @@ import type { Part } from '../../../data/part.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { PersonRecord } from '../../../state/directory.ts'
+import { demandSourceSupport, sourceOf } from '../../../state/sources.ts'
 import { demandDevice } from '../../identity/auth/device-policy.ts'
-import { decide, outcomeOf, type Source, sourceOf } from './decide.ts'
+import { decide, outcomeOf, type Source } from './decide.ts'
 import { InputAccess, type InputAccessOptions } from './input-access.ts'
 import { InputCollector, type InputCollectorOptions, type ReceivedInput } from './input-call.ts'
 import type { InputLog } from './input-log.ts'
@@ -39,13 +40,18 @@ export class EquipmentService implements Part, EquipmentApi {
   async rules({ source }: SourceQuery): Promise<SourceRulesView> {
     const { directory } = this.#o
     const { id, name, displayName } = this.#program(source)
-    const version = directory.settings.version(`alarms.source.${id}`)
-    return { ...sourceOf(directory, id), source: { id, name, displayName }, version }
+    const { rules, presets, keysSpanTopics, isLog, encoding, examples, alarmRule, version } = sourceOf(
+      directory,
+      id,
+    )
+    const settings = { rules, presets, keysSpanTopics, isLog, encoding, examples }
+    return { ...settings, alarmRule, source: { id, name, displayName }, version }
   }
 
   async setRules({ source, ...change }: SourceChange, caller: Caller): Promise<SourceRulesView> {
     const { id } = this.#program(source)
     demandPresets(change.presets)
+    demandSourceSupport(this.#o.directory, change)
     await this.#o.proposer.propose('source.setRules', callerActor(caller), { ...change, program: id })
     return this.rules({ source: id })
   }

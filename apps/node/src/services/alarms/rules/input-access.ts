@@ -55,7 +55,7 @@ export class InputAccess {
 
   #channelsOfSource(): { id: string }[] {
     const { directory } = this.#o
-    const routes = directory.settings.get(`program.routes.${this.#program.id}`)
+    const { routes } = directory.sources.get(this.#program.id)
     return [...postingChannels(directory, this.#program), ...routes].map(({ id }) => ({ id }))
   }
 

@@ -124,6 +124,7 @@ export class AlarmBoard {
       person: membersChanged,
       group: changed,
       setting: changed,
+      source: changed,
       node: changed,
       edge: changed,
       branch: () => void this.#reload(),

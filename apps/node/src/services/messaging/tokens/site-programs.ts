@@ -6,10 +6,10 @@ import { may } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord, SessionRecord } from '../../../state/directory.ts'
 import { supports } from '../../../state/feature-gates.ts'
 import { assignedChannels } from '../../../state/program-channels.ts'
-import { type SettingKey, scopeOf } from '../../../state/settings/table.ts'
 import { hasRingingRule, siteAlertRules } from '../../../state/site-alert-rules.ts'
-import { snmpUserOf } from '../../../state/snmp-user.ts'
+import { columnValue, type SourceRecord, type SourceRoute } from '../../../state/source-table.ts'
 import { verifierOf } from '../../../trust/tokens.ts'
+import { formerSettings } from '../../../upgrade/source-settings.ts'
 import type { SnmpUsers } from './snmp-users.ts'
 
 export const isPostingProgram = ({ can }: Pick<PersonRecord, 'can'>): boolean =>
@@ -30,8 +30,8 @@ export class SitePrograms {
   readonly #sent = new Set<string>()
   /** The value of `alerts.site` that this link has carried, as JSON. */
   #sentAlertRules = ''
-  /** By program ID: the value of `program.routes.` that this link has carried, as JSON. */
-  readonly #sentRoutes = new Map<string, string>()
+  /** By program ID: the record that this link has carried, and its routes as JSON. Null: it has removed the source. */
+  readonly #sentSources = new Map<string, { record: SourceRecord; routes: string } | null>()
   /** The sources whose wordings the edge node has. It receives their changes, so that a new link need not copy them again. */
   #withWordings = new Set<string>()
   #edgeVersion = ''
@@ -70,28 +70,19 @@ export class SitePrograms {
         added.add(program.id)
     for (const id of added) this.#sent.add(id)
     const tokens = [...added].flatMap((id) => directory.sessionsOf(id))
-    const withUser = [...added].filter((id) => snmpUserOf(directory, id) !== null)
-    const settings = [...added]
-      .flatMap(
-        (id) =>
-          [`alarms.rule.${id}`, `alarms.source.${id}`, `heartbeat.${id}`, `program.channels.${id}`] as const,
-      )
-      .filter((key) => directory.settings.has(key))
     return [
       ...(hasRingingRule(directory, channel.no) ? [{ kind: 'setting' as const, id: 'alerts.config' }] : []),
-      ...settings.map((id) => ({ kind: 'setting' as const, id })),
       ...[...added].flatMap((id) => this.missingWordings(id)),
       ...tokens.map(({ id }) => ({ kind: 'session' as const, id })),
-      ...withUser.map((id) => ({ kind: 'setting' as const, id: `snmp.user.${id}` })),
     ]
   }
 
-  /** The routes that a channel's change has outdated, whether or not the site replicates that channel. */
-  routesWith(channel: ChannelRecord): WireRecord[] {
+  /** The sources that a channel's change has outdated or brought to the site, whether or not the site replicates that channel. */
+  sourcesWith(channel: ChannelRecord): WireRecord[] {
     return this.#o.directory
       .programs()
       .filter(({ no }) => channel.members.has(no))
-      .flatMap(({ id }) => this.#routes(id))
+      .flatMap(({ id }) => this.source(id))
   }
 
   /** A token that was never presented at the site, with a verifier in place of its hash. */
@@ -102,42 +93,41 @@ export class SitePrograms {
     return [['session', columnsOf('session').map((name) => row[name])]]
   }
 
-  /** A program's alarm rule, heartbeat, assigned channels, SNMPv3 keys or delivery rules; null: this is another setting. */
-  setting(key: string): WireRecord[] | null {
+  /** A source's record, unless this link has carried it. */
+  source(id: string): WireRecord[] {
     const { directory, snmpUsers } = this.#o
-    if (key === 'alerts.config' || key === 'alerts.mutes') return this.#alertRules()
-    const program = scopeOf(key, 'program')
-    if (program === null) return null
-    const value =
-      this.#postsAtSite(program) &&
-      (key === `snmp.user.${program}`
-        ? snmpUsers?.forEdge(program)
-        : directory.settings.get(key as SettingKey))
-    return [
-      settingRecord(key, value),
-      ...(key === `program.channels.${program}` ? this.#routes(program) : []),
-    ]
+    const sent = this.#sentSources.get(id)
+    if (!this.#postsAtSite(id)) return sent === null ? [] : this.#carry(id, null)
+    const record = directory.sources.get(id)
+    const routes = this.#routes(id)
+    if (sent?.record === record && sent.routes === JSON.stringify(routes)) return []
+    return this.#carry(id, { ...record, routes, snmpUser: snmpUsers?.forEdge(id) ?? null })
+  }
+
+  /** @param source null: the edge node must remove it */
+  #carry(id: string, source: SourceRecord | null): WireRecord[] {
+    const record = this.#o.directory.sources.get(id)
+    this.#sentSources.set(id, source && { record, routes: JSON.stringify(source.routes) })
+    if (!supports(this.#edgeVersion, 'sourceWordings'))
+      return formerSettings(id, source).map(([key, value]) => settingRecord(key, value))
+    if (source === null) return [['gone', 'source', id]]
+    return [['source', columnsOf('source').map((name) => (name === 'id' ? id : columnValue(source[name])))]]
   }
 
   /** Without the list of assigned channels, no change would report a device's removal from an unreplicated channel. */
-  #routes(id: string): WireRecord[] {
+  #routes(id: string): SourceRoute[] {
     const { directory } = this.#o
     const program = directory.people.get(id)
-    if (!program?.can?.includes('device')) return []
-    const value =
-      directory.settings.has(`program.channels.${id}`) &&
-      this.#postsAtSite(id) &&
-      assignedChannels(directory, program).map((channel) => ({
-        id: channel.id,
-        name: channel.name,
-        maySend: may('send', channel, program),
-      }))
-    if (JSON.stringify(value) === this.#sentRoutes.get(id)) return []
-    this.#sentRoutes.set(id, JSON.stringify(value))
-    return [settingRecord(`program.routes.${id}`, value)]
+    if (!program?.can?.includes('device') || directory.sources.get(id).channels === null) return []
+    return assignedChannels(directory, program).map((channel) => ({
+      id: channel.id,
+      name: channel.name,
+      maySend: may('send', channel, program),
+    }))
   }
 
-  #alertRules(): WireRecord[] {
+  /** The delivery rules of alerts that ring at the site. */
+  alertRules(): WireRecord[] {
     const { directory, edgeId, serves } = this.#o
     const value = siteAlertRules(directory, edgeId, serves)
     if (JSON.stringify(value) === this.#sentAlertRules) return []

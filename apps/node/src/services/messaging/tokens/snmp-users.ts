@@ -3,9 +3,11 @@ import type { Proposer } from '../../../log/proposer.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import { randomToken } from '../../../platform/random.ts'
 import type { Directory } from '../../../state/directory.ts'
-import { type StoredSnmpUser, snmpUserOf } from '../../../state/snmp-user.ts'
+import type { StoredSnmpUser } from '../../../state/source-table.ts'
+import { snmpUserOf } from '../../../state/sources.ts'
 import { keptAuthorities } from '../../../trust/files.ts'
 import { type SnmpCredentials, SnmpKeys } from '../../../trust/snmp-keys.ts'
+import { snmpSealLabel } from '../../../upgrade/source-settings.ts'
 import { FactorKey } from '../../identity/factors/factor-key.ts'
 
 interface SnmpUsersOptions {
@@ -34,11 +36,11 @@ export class SnmpUsers {
   async seal(programId: string, user: SnmpUser): Promise<StoredSnmpUser> {
     return {
       view: { name: user.name, auth: user.auth.protocol, priv: user.priv?.protocol ?? null },
-      sealed: await this.#key.seal(JSON.stringify(user), `snmp.user.${programId}`),
+      sealed: await this.#key.seal(JSON.stringify(user), snmpSealLabel(programId)),
     }
   }
 
-  /** The value of the user's setting at an edge node, which cannot decrypt the core's. */
+  /** The user for an edge node, which cannot decrypt the core's passwords. */
   forEdge(programId: string): SnmpCredentials | null {
     const user = this.of(programId)
     return user && SnmpKeys.withoutPasswords(user)
@@ -50,7 +52,7 @@ export class SnmpUsers {
     if (stored === null) return null
     try {
       const user: SnmpUser =
-        this.#opened.get(stored) ?? JSON.parse(this.#key.unseal(stored.sealed, `snmp.user.${programId}`))
+        this.#opened.get(stored) ?? JSON.parse(this.#key.unseal(stored.sealed, snmpSealLabel(programId)))
       this.#opened.set(stored, user)
       return user
     } catch (error) {

@@ -22,7 +22,7 @@ import { callerActor } from '../../../state/commands.ts'
 import type { Directory, PersonRecord } from '../../../state/directory.ts'
 import { assignedChannels, isUnassigned } from '../../../state/program-channels.ts'
 import { endless } from '../../../state/session-life.ts'
-import { snmpUserOf } from '../../../state/snmp-user.ts'
+import { demandSourceSupport, snmpUserOf, sourceOf } from '../../../state/sources.ts'
 import { lookAlikesIn, refuseLookAlike } from '../../../trust/look-alikes.ts'
 import { newProgramToken } from '../../../trust/tokens.ts'
 import type { Heartbeats } from '../../alarms/heartbeats/heartbeats.ts'
@@ -74,6 +74,9 @@ export class TokensService implements Part, TokensApi {
         'bad-request',
         "Specify the device's addresses. Nodes identify a device by its address.",
       )
+    const { isLog, encoding } = value
+    // Until every member is updated, each new device is a log.
+    demandSourceSupport(this.#directory, { isLog: isLog ? undefined : isLog, encoding })
     const pushCa = value.pushCa === undefined ? null : parsePushCa(value.pushCa, pushTo ?? null)
     await refuseLookAlike(name, await lookAlikesIn(this.#directory.people, name))
     const channels = new Set(value.channels.map((reference) => this.#channelId(reference)))
@@ -85,6 +88,8 @@ export class TokensService implements Part, TokensApi {
       displayName,
       networks,
       pushTo,
+      isLog,
+      encoding,
       channels: [...channels],
       can: [...new Set(can)],
       token: { id: newId('t'), hash, lifeMs },
@@ -205,7 +210,7 @@ export class TokensService implements Part, TokensApi {
       pushCa,
       waiting,
       snmpUser,
-      alarmRule: this.#directory.settings.get(`alarms.rule.${id}`),
+      alarmRule: sourceOf(this.#directory, id).alarmRule,
       ...(heartbeat && { heartbeat }),
       tokens,
     }

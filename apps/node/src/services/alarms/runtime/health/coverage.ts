@@ -6,7 +6,7 @@ import { audienceOf } from '../../../../state/alarms/alarm-access.ts'
 import type { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../../state/directory.ts'
 import { lastIssuedTokens } from '../../../../state/newest-token.ts'
-import { postingChannels } from '../../../../state/program-channels.ts'
+import { hasRingingRules, postingChannels } from '../../../../state/program-channels.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
 
 export interface CoverageOptions {
@@ -65,11 +65,7 @@ function alarmChannels(directory: Directory, rows: Pick<AlarmRows, 'hasAny'>): C
   for (const programId of [...lastIssuedTokens(directory).keys(), settings.get('alerts.config').senderId]) {
     const program = people.get(programId ?? '')
     if (program?.status !== 'active') continue
-    const { rules, presets } = settings.get(`alarms.source.${program.id}`)
-    const hasRule =
-      settings.get(`alarms.rule.${program.id}`) !== null ||
-      presets.length > 0 ||
-      rules.some((rule) => rule.do === 'ring')
+    const hasRule = hasRingingRules(directory.sources.get(program.id))
     const rings = (channelNo: number) =>
       hasRule || (!program.can?.includes('device') && rows.hasAny({ channelNo, senderNo: program.no }))
     for (const { id, no, kind } of postingChannels(directory, program))

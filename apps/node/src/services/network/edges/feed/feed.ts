@@ -25,7 +25,7 @@ import { hasKeySql, idSql, keyOf } from '../../../../state/record-key.ts'
 import { declarationOf } from '../../../../state/settings/table.ts'
 import { sharedWith } from '../../../../state/timelines.ts'
 
-/** Settings of programs are sent by `SitePrograms`. */
+/** Derived settings are sent by `SitePrograms`. */
 const isSentAsStored = (key: string) => ['all', 'channel'].includes(declarationOf(key)?.edges ?? 'none')
 /** So many are looked through: behind more, an urgent one is late anyhow. */
 const urgentWithin = 5000

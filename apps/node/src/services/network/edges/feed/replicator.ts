@@ -15,7 +15,7 @@ import type { MovedReceipt } from '../../../../state/effects.ts'
 import { channelNoOf, seqOf } from '../../../../state/keys.ts'
 import type { ReceiptRow } from '../../../../state/receipt-row.ts'
 import { keyOf } from '../../../../state/record-key.ts'
-import { scopeOf } from '../../../../state/settings/table.ts'
+import { channelOfSetting } from '../../../../state/settings/table.ts'
 import type { LostAtEdge } from '../../../messaging/messages/lost-entries.ts'
 import { SitePrograms, type SiteProgramsOptions } from '../../../messaging/tokens/site-programs.ts'
 import { AlarmRecords, isAlarmKind } from './alarm-records.ts'
@@ -253,7 +253,7 @@ export class Replicator {
       const found = kind === 'messages' ? [] : this.#records(kind, id)
       if (kind === 'messages') this.#again.push(id)
       const channel = kind === 'channel' && this.#o.directory.channels.get(id)
-      if (channel) found.push(...this.#programs.routesWith(channel))
+      if (channel) found.push(...this.#programs.sourcesWith(channel))
       records.push(...found)
       left -= found.reduce((sum, record) => sum + sizeOf(record), 0)
     }
@@ -338,6 +338,7 @@ export class Replicator {
     const { feed, directory } = this.#o
     const { scope } = replicated[kind]
     if (kind === 'profile' || kind === 'picture') return this.#profiles.records(kind, id)
+    if (kind === 'source') return this.#programs.source(id)
     if (isAlarmKind(kind)) return this.#alarms.records(kind, id)
     if (kind === 'channel') {
       const channel = directory.channels.get(id)
@@ -350,9 +351,8 @@ export class Replicator {
       for (const change of this.#programs.missingWordings(sourceId)) this.#due.push(change)
       if (!this.#programs.hasWordings(sourceId)) return []
     } else if (kind === 'setting') {
-      const snmpUser = this.#programs.setting(id)
-      if (snmpUser !== null) return snmpUser
-      const policyOf = directory.channels.get(scopeOf(id, 'channel') ?? '')
+      if (id === 'alerts.config' || id === 'alerts.mutes') return this.#programs.alertRules()
+      const policyOf = directory.channels.get(channelOfSetting(id) ?? '')
       if (policyOf !== undefined && !this.#isInScope(policyOf)) return []
     } else if (kind === 'device') {
       const device = directory.devices.get(id)

@@ -485,7 +485,7 @@ const isHeartbeatAlarm = (
   name === 'send' &&
   (data?.alarmKey === heartbeatAlarmKey || data?.alarmKey === heartbeatFailureKey) &&
   status === 'active' &&
-  directory.settings.get(`heartbeat.${id}`) !== null &&
+  directory.sources.get(id).heartbeatEveryMs !== null &&
   directory.sessionsOf(id).length > 0
 
 /** The ids of the author and the peer, if the edge node opened the channel during an outage. */
