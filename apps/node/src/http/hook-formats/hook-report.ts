@@ -10,18 +10,27 @@ export interface HookFacts extends Omit<Notification, 'text' | 'format'> {
   details?: string
   /** The fields of a form that an ordinary message shows unparsed, as lines of text. */
   decoded?: string
+  /** The request asks for no priority, so the sender's severity is the priority. */
+  followsLevel?: boolean
 }
 
 export function submissionOf(
   { channel, text, priority = 'normal', id, format, reply, files, ack, allClear, ...post }: MessagePost,
-  { level, details, decoded, members, resolved, fields, ...facts }: HookFacts,
+  { level, details, decoded, members, resolved, fields, parts, ...facts }: HookFacts,
 ): Omit<Submission, 'protocol'> {
+  const { reporter, isWholeGroup, begins, followsLevel } = facts
   return {
     ...{ channel, id, format, reply, files, details, decoded, asksToClear: allClear },
     report: {
-      ...{ text, priority, ack, members, resolved },
+      ...{ text, priority, ack, members, resolved, reporter, isWholeGroup, begins },
       severity: level === 'resolved' ? undefined : level,
-      fields: { ...fields, ...fieldsOfLines(decoded ?? `${text}\n${details ?? ''}`), ...fields },
+      fields: parts
+        ? fields
+        : { ...fields, ...fieldsOfLines(decoded ?? `${text}\n${details ?? ''}`), ...fields },
+      parts: parts?.map(({ level: own, ...part }) => {
+        const severity = own === 'resolved' ? undefined : own
+        return { ...part, severity, priority: (followsLevel && severity) || priority }
+      }),
       key: post.alarmKey ?? facts.key,
       occurrence: post.occurrence ?? facts.occurrence,
       isClear: allClear === true || level === 'resolved',

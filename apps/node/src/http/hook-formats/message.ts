@@ -125,7 +125,8 @@ function messageOf(
   const literal = body.literal === undefined ? undefined : withUrlText(body.literal)
   const text = literal === undefined ? rendered : render(literal, { isGotify }).text
   const message = finished({ ...options, ...alarm, ...formatOf(notification), priority, channel, text })
-  const facts = { ...notification, ...faultOf(alarmOptionsUsed, notification) }
+  const followsLevel = notification.parts && { followsLevel: asked === undefined && !alarm.ack }
+  const facts = { ...notification, ...faultOf(alarmOptionsUsed, notification), ...followsLevel }
   if (isNative(fieldsIn(value))) return { ...message, facts }
   const shown = fieldsIn(literal ?? value)
   const isApplied = (name: string) =>

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto'
 import { limits } from '@holdfast/api/contract/limits'
 import { maxFaultMembers } from '@holdfast/api/contract/operations'
+import { fieldsOfLines, type ReportFields } from '../../services/alarms/rules/report.ts'
 import {
   type Fields,
   fieldsIn,
@@ -44,14 +45,34 @@ export function alertGroup(body: Fields): Notification | null {
     : joined([joined([heading, note]), ...alerts.map(({ text }) => text)], '\n\n')
   const text =
     fits(whole) || alerts.length === 1 ? whole : shortList(joined([heading, note]), alerts, firing.length)
-  // The labels that the most important alerts share. A rule about 1 alert must not silence a group with a worse or equal one.
-  const labels = omitted > 0 ? {} : commonLabels(alerts.filter((alert) => alert.level === level))
-  const fields = { ...labels, format: 'alertmanager', status: level === 'resolved' ? 'resolved' : 'firing' }
-  return { text, level, key, occurrence, fields, ...membersOf(alerts, omitted > 0 ? text : undefined) }
+  const status = level === 'resolved' ? 'resolved' : 'firing'
+  // A line of the whole text may be about any of its alerts.
+  const linesOf = (alert: Alert) => fieldsOfLines(alerts.length === 1 ? text : alert.text)
+  const fieldsOf = (some: readonly Alert[]) => {
+    const stated = { ...shared(some.map(labelsOf)), format: 'alertmanager', status }
+    return { ...stated, ...shared(some.map(linesOf)), ...stated }
+  }
+  // Nothing is known about the alerts that the sender omitted.
+  const fields = fieldsOf(omitted > 0 ? [] : status === 'firing' ? firing : alerts)
+  // Each part costs 1 pass through the rules, so a large group has 1 part per severity.
+  const parts = Map.groupBy(firing, (alert) => (firing.length > maxFaultMembers ? alert.level : alert))
+    .values()
+    .map((some) => ({ members: some.map(memberName), level: some[0]?.level, fields: fieldsOf(some) }))
+  // The default of `externalURL` has the monitor's host name.
+  const monitor = textIn(body.externalURL)
+  const members = membersOf(alerts, omitted > 0 ? text : undefined)
+  return {
+    ...{ text, level, key, occurrence, fields, ...members },
+    parts: [...parts, ...(omitted > 0 && status === 'firing' ? [{ members: [], level, fields }] : [])],
+    ...(monitor !== '' && { reporter: shortHash([monitor, textIn(body.receiver), key]) }),
+    ...(monitor !== '' && members.resolved && { isWholeGroup: true }),
+  }
 }
 
 const shortHash = (value: unknown): string =>
   createHash('sha256').update(JSON.stringify(value)).digest('base64url').slice(0, 11)
+
+const memberName = ({ labels }: Alert): string => shortHash(publicEntries(labels).sort())
 
 const memberTime = (time: string): string => (Date.parse(time) > 0 ? Date.parse(time).toString(36) : '')
 
@@ -60,17 +81,16 @@ function membersOf(
   alerts: readonly Alert[],
   partialText: string | undefined,
 ): Pick<Notification, 'members' | 'resolved'> {
-  const nameOf = ({ labels }: Alert) => shortHash(publicEntries(labels).sort())
   const [firing, resolved] = [false, true].map((is) =>
     alerts.filter(({ level }) => (level === 'resolved') === is),
   ) as [Alert[], Alert[]]
   if (partialText !== undefined || alerts.length > maxFaultMembers)
     return {
-      members: [['', shortHash([partialText, firing.map((alert) => [nameOf(alert), alert.startsAt])])]],
+      members: [['', shortHash([partialText, firing.map((alert) => [memberName(alert), alert.startsAt])])]],
     }
   return {
-    members: firing.map((alert) => [nameOf(alert), memberTime(alert.startsAt)]),
-    resolved: resolved.map((alert) => [nameOf(alert), memberTime(alert.endsAt)]),
+    members: firing.map((alert) => [memberName(alert), memberTime(alert.startsAt)]),
+    resolved: resolved.map((alert) => [memberName(alert), memberTime(alert.endsAt)]),
   }
 }
 
@@ -95,16 +115,16 @@ function occurrenceOf(firing: readonly Alert[]): string | undefined {
   return createHash('sha256').update(periods.sort().join()).digest('base64url')
 }
 
-const commonLabels = (alerts: readonly Alert[]): Record<string, string> =>
+const shared = (records: readonly ReportFields[]): ReportFields =>
   Object.fromEntries(
-    publicEntries(alerts[0]?.labels ?? {}).filter(([name, value]) =>
-      alerts.every(({ labels }) => textIn(labels[name]) === value),
-    ),
+    Object.entries(records[0] ?? {}).filter(([name, value]) => records.every((each) => each[name] === value)),
   )
+
+const labelsOf = ({ labels }: Alert): ReportFields => Object.fromEntries(publicEntries(labels))
 
 /** One line per alert, with the labels that tell it apart. The summaries are left out if the firing alerts would not fit otherwise. */
 function shortList(heading: string, alerts: readonly Alert[], firing: number): string {
-  const common = commonLabels(alerts)
+  const common = shared(alerts.map(labelsOf))
   const own = ({ labels }: Alert) =>
     publicEntries(labels)
       .flatMap(([name, value]) => (Object.hasOwn(common, name) ? [] : `${name}=${value}`))
@@ -213,5 +233,6 @@ export function uptimeKuma(body: Fields): Notification | null {
   if (level !== 'high') return { text, level, key, fields }
   const tags = listIn(monitor.tags).map(fieldsIn)
   const tagged = highest(tags.map(({ name, value }) => labelPriority({ [textIn(name)]: value })))
-  return { text, level: tagged ?? level, key, fields }
+  // `important` marks a change of the status, and is false for a resend. Uptime Kuma reports no recovery that follows a maintenance.
+  return { text, level: tagged ?? level, key, fields, ...(heartbeat.important === true && { begins: true }) }
 }

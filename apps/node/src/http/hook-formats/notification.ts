@@ -1,11 +1,12 @@
 /** The result of reading a sender's JSON, and the helpers that all formats share. */
 
 import type { Priority } from '@holdfast/api/contract/names'
-import type { Report } from '../../services/alarms/rules/report.ts'
+import type { GroupPart, Report } from '../../services/alarms/rules/report.ts'
 
 export type Fields = Record<string, unknown>
 
-export interface Notification extends Pick<Report, 'fields' | 'members' | 'resolved'> {
+export interface Notification
+  extends Pick<Report, 'fields' | 'members' | 'resolved' | 'reporter' | 'isWholeGroup' | 'begins'> {
   text: string
   format?: 'markdown'
   /** `resolved`: the format's specification says that this is a recovery. Absent: the sender gave no severity. */
@@ -14,6 +15,8 @@ export interface Notification extends Pick<Report, 'fields' | 'members' | 'resol
   key?: string | undefined
   /** Equal in the notifications about one period of the condition. */
   occurrence?: string | undefined
+  /** Of a group, whose `fields` are then complete. */
+  parts?: (Pick<GroupPart, 'members' | 'fields'> & Pick<Notification, 'level'>)[]
 }
 
 export const formatOf = ({ format }: Pick<Notification, 'format'>): Pick<Notification, 'format'> =>

@@ -161,6 +161,17 @@ export const hasOwnState = ({ protocol, kind }: Pick<SpooledAlarm, 'protocol' | 
 
 export type Context = Pick<SpooledAlarm, 'address' | 'protocol' | 'programId' | 'at' | 'request'>
 
+/** Monitors with default settings can have the same name, so the address is part of a group's reporter. */
+const senderFacts = (
+  { reporter, activeS }: Report,
+  { ack, fault }: Decision,
+  address: string,
+): Terms['fault'] => ({
+  ...(reporter &&
+    (fault.members ?? fault.resolved) && { reporter: hashOf([reporter, address]).slice(0, 11) }),
+  ...(ack && activeS !== undefined && { activeS }),
+})
+
 /** @param alarm with a text that fits the spool */
 export function spooledOf(
   alarm: Alarm,
@@ -207,7 +218,12 @@ export function spooledOf(
     terms: {
       ...{ ack, occurrence, isAlarmSource, rule: decision.rule },
       ...(hasKey && { alarmKey: isClear ? key : alarmKey }),
-      fault: { ...decision.fault, ...(isEvent && hasKey && !isClear && { event: true }), content },
+      fault: {
+        ...decision.fault,
+        ...senderFacts(alarm, decision, address),
+        ...(isEvent && hasKey && !isClear && { event: true }),
+        content,
+      },
       ...(!request && { former: formerKeys([protocol, address, ownName], text, formerName) }),
     },
   }

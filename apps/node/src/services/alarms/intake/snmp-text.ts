@@ -28,10 +28,13 @@ export function alarmOfTrap(trap: Notification): Alarm {
     standardOid === upsAlarmAdded
       ? varbinds.flatMap((each) => upsAlarms.get(formatValue(each))?.[1] ?? [])
       : []
+  const fields: ReportFields = { trap: known ? name : oid, ...fieldsOf(trap) }
+  const hasCounter = standardOid === upsOnBattery.trap && /^\d{1,9}$/.test(fields.upsSecondsOnBattery ?? '')
   return {
     text: values.length === 0 ? name : `${name}: ${values.join(', ')}`,
     priority: raised ?? usual,
-    fields: { trap: known ? name : oid, ...fieldsOf(trap) },
+    fields,
+    ...(hasCounter && { activeS: Number(fields.upsSecondsOnBattery) }),
     formerName: formerNameOfTrap(standardOid, interfaceOf(varbinds), varbinds.map(formatValue)),
     ...(agent !== undefined && { device: agent }),
   }

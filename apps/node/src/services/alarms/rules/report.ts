@@ -9,7 +9,8 @@ import type { Severity } from '@holdfast/api/contract/source-rules'
 /** Credentials are redacted. */
 export type ReportFields = Record<string, string>
 
-export interface Report extends Pick<FaultData, 'members' | 'resolved' | 'isWholeGroup' | 'begins'> {
+export interface Report
+  extends Pick<FaultData, 'members' | 'resolved' | 'reporter' | 'isWholeGroup' | 'begins' | 'activeS'> {
   text: string
   /** The number of characters at the start of `text` that are the envelope: a syslog host name and tag, or an MQTT topic. */
   envelopeLength?: number | undefined
@@ -34,6 +35,14 @@ export interface Report extends Pick<FaultData, 'members' | 'resolved' | 'isWhol
   isClear?: boolean | undefined
   /** The sender asks for acknowledgement. */
   ack?: AckRequest | undefined
+  /** The firing alerts of a group, which the rules decide separately. `fields` then has only those that they all share. */
+  parts?: GroupPart[] | undefined
+}
+
+/** Usually 1 alert. */
+export interface GroupPart extends Pick<Report, 'fields' | 'priority' | 'severity'> {
+  /** The names of its alerts in `members`. */
+  members: string[]
 }
 
 export const fieldLimits = { count: 60, nameLength: 100, valueLength: 200 } as const
