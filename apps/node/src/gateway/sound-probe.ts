@@ -1,6 +1,6 @@
 /**
  * A browser answers WebSocket pings for a frozen page too, so the page itself must say that it can sound:
- * 1 the node sends `probe` after `ready`, and whenever the page has been quiet · 2 the page answers with `sound`, and also reports each change.
+ * 1 the node sends `probe` after `ready`, after an alarm, and whenever the page has been quiet · 2 the page answers with `sound`, and also reports each change.
  * The node asks, because a browser delays the timers of a hidden tab but not its message events.
  */
 import type { Attendance } from '../services/devices/presence/attendance.ts'
@@ -20,6 +20,7 @@ export class SoundProbe {
   /** The time of the latest frame or probe. */
   #quietSince = 0
   #isAnswerDue = false
+  #onReady: (() => void) | undefined
 
   constructor(ask: () => void) {
     this.#ask = ask
@@ -31,6 +32,14 @@ export class SoundProbe {
     this.#ask()
   }
 
+  /** Calls back if the page's answer says that it can sound. @returns false while an answer is due, which would prove nothing new */
+  confirm(now: number, onReady: () => void): boolean {
+    if (this.#isAnswerDue) return false
+    this.#onReady = onReady
+    this.ask(now)
+    return true
+  }
+
   /** Any frame shows that the page is running. */
   heard(now: number): void {
     this.#quietSince = now
@@ -39,6 +48,8 @@ export class SoundProbe {
   /** @returns whether `silent` has changed */
   answered(state: keyof typeof reasons): boolean {
     this.#isAnswerDue = false
+    if (state === 'ready') this.#onReady?.()
+    this.#onReady = undefined
     return this.#set(reasons[state])
   }
 

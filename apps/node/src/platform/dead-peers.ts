@@ -1,26 +1,31 @@
 /**
  * Cuts TCP connections whose peer has stopped acknowledging data. Linux itself retransmits for about 15 minutes, sends no keepalive
- * probes meanwhile, and Node.js cannot set TCP_USER_TIMEOUT. The retry counters are therefore read from /proc/net/tcp.
+ * probes meanwhile, and Node.js cannot set TCP_USER_TIMEOUT. The kernel's retry counters are therefore polled.
  */
-import { readFile } from 'node:fs/promises'
-import { type Socket, SocketAddress } from 'node:net'
-import { endianness } from 'node:os'
+import type { Socket } from 'node:net'
 import { Job } from './jobs/job.ts'
+import { readTcpStates } from './tcp-table.ts'
 
-/** A connection is cut at the fifth check that finds it retrying: 40 s to 50 s after the first unacknowledged byte. */
-const deadPeerLimits = { checkMs: 10_000, checks: 5, minRetries: 3 } as const
+/** A connection is cut at the last of `checks` in a row that find it retrying. */
+export const deadPeerLimits = {
+  /** 40 s to 50 s after the first unacknowledged byte. */
+  node: { checkMs: 10_000, checks: 5, minRetries: 3 },
+  /** 12 s to 16 s after it. Behind a relay, only this cut tells the node that a pager has not received an alarm. */
+  relay: { checkMs: 4000, checks: 4, minRetries: 2 },
+} as const
 
-/** Local port, remote address, remote port, retransmissions and unanswered probes of an established connection that is retrying. */
-const retrying = /: \w+:(\w{4}) (\w+):(\w{4}) 01 \S+ \S+ (?!0{8} +\d+ +0 )(\w{8}) +\d+ +(\d+) /g
+type Limits = (typeof deadPeerLimits)[keyof typeof deadPeerLimits]
 
 export class DeadPeers {
-  readonly job = new Job({
-    name: 'dead-connections',
-    everyMs: deadPeerLimits.checkMs,
-    run: () => this.check(),
-  })
+  readonly job: Job
+  readonly #limits: Limits
   readonly #sockets = new Set<Socket>()
   #suspects = new Map<Socket, { retries: number; checks: number }>()
+
+  constructor(limits: Limits = deadPeerLimits.node) {
+    this.#limits = limits
+    this.job = new Job({ name: 'dead-connections', everyMs: limits.checkMs, run: () => this.check() })
+  }
 
   watch(socket: Socket): void {
     if (socket.destroyed) return
@@ -31,43 +36,12 @@ export class DeadPeers {
   async check(): Promise<void> {
     const previous = this.#suspects
     this.#suspects = new Map()
-    if (this.#sockets.size === 0) return
-    const table = await readRetries()
-    for (const socket of table.size === 0 ? [] : this.#sockets) {
-      const retries = table.get(
-        `${socket.localPort} ${socket.remoteAddress?.split('%')[0]} ${socket.remotePort}`,
-      )
-      if (retries === undefined) continue
+    for (const [socket, { retries }] of await readTcpStates(this.#sockets, (state) => state.retries > 0)) {
       // An acknowledgement resets the kernel's counter.
       const known = previous.get(socket)
       const checks = known !== undefined && known.retries <= retries ? known.checks + 1 : 1
-      if (checks >= deadPeerLimits.checks && retries >= deadPeerLimits.minRetries) socket.destroy()
+      if (checks >= this.#limits.checks && retries >= this.#limits.minRetries) socket.destroy()
       else this.#suspects.set(socket, { retries, checks })
     }
   }
-}
-
-async function readRetries(): Promise<Map<string, number>> {
-  const retries = new Map<string, number>()
-  for (const file of ['/proc/net/tcp', '/proc/net/tcp6']) {
-    const table = await readFile(file, 'latin1').catch((error: NodeJS.ErrnoException) => {
-      // IPv6 is disabled, or the system is not Linux.
-      if (error.code === 'ENOENT') return ''
-      throw error
-    })
-    for (const [, localPort, address = '', port, resent, probes] of table.matchAll(retrying))
-      retries.set(`${hex(localPort)} ${addressOf(address)} ${hex(port)}`, hex(resent) + Number(probes))
-  }
-  return retries
-}
-
-const hex = (text = ''): number => Number.parseInt(text, 16)
-
-/** The kernel prints an address as 32-bit words in host byte order. */
-function addressOf(text: string): string {
-  const bytes = Buffer.from(text, 'hex')
-  if (endianness() === 'LE') bytes.swap32()
-  if (bytes.length === 4) return bytes.join('.')
-  return new SocketAddress({ family: 'ipv6', address: bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:') })
-    .address
 }

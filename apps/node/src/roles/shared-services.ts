@@ -22,6 +22,7 @@ import { PagerRegistry } from '../services/alarms/pagers/pager-registry.ts'
 import { AlarmAges } from '../services/alarms/runtime/alarm-ages.ts'
 import { AlarmBoard } from '../services/alarms/runtime/alarm-board.ts'
 import { AlarmRinger } from '../services/alarms/runtime/alarm-ringer.ts'
+import { Deliveries } from '../services/alarms/runtime/routing/deliveries.ts'
 import { UnstoredAlarms } from '../services/alarms/runtime/unstored/unstored-alarms.ts'
 import { TimelineRecorder } from '../services/alarms/timeline/recorder.ts'
 import { TimelineWriter } from '../services/alarms/timeline/timeline-writer.ts'
@@ -105,6 +106,7 @@ export function sharedServices(
   })
   const alarmFeed = new AlarmRinger(machineClock)
   const timeline = new TimelineRecorder(clock, environment.recordsTimelines)
+  const deliveries = new Deliveries({ directory, clock: machineClock, presence, liveAlarms, timeline })
   const overview = new Overview({ ...core, config, standing, parts, httpsPort, presence })
   const trial = new Trial()
   /** The one check of whether clients may come in; every way in asks it. */
@@ -188,11 +190,20 @@ export function sharedServices(
     /** The `AlarmFeed` of this process. */
     alarmFeed,
     timeline,
+    deliveries,
     timelineWriter: new TimelineWriter({
       ...{ ...core, standing, presence, roster, liveAlarms, timeline, unstored },
       isWorker: isWorker ?? false,
     }),
-    connectionRings: new ConnectionRings({ liveAlarms, alarmFeed, timeline, fanOut: gateway.fanOut }),
+    connectionRings: new ConnectionRings({
+      liveAlarms,
+      alarmFeed,
+      timeline,
+      deliveries,
+      directory,
+      clock: machineClock,
+      fanOut: gateway.fanOut,
+    }),
     edgeCalls: new EdgeCalls(),
     edgeAlerts: new EdgeAlertChanges(standing.peers),
     snmpUsers: new SnmpUsers(core),

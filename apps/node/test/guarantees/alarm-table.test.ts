@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { equipmentCases } from './table/equipment-cases.ts'
+import { lostSignalCases } from './table/lost-signal-cases.ts'
 import { ownerCases } from './table/owner-cases.ts'
 import { playTable } from './table/play-table.ts'
 import { protocolCases } from './table/protocol-cases.ts'
@@ -12,9 +13,14 @@ const selected = new RegExp(process.env.TEST_CASES ?? '')
 const timeout = 600_000
 
 test('the alarm table has no missed and no needless ring', { timeout }, async () => {
-  const cases = [...protocolCases, ...webhookCases, ...equipmentCases, ...staffCases, ...ownerCases].filter(
-    ({ id }) => selected.test(id),
-  )
+  const cases = [
+    ...protocolCases,
+    ...webhookCases,
+    ...equipmentCases,
+    ...staffCases,
+    ...lostSignalCases,
+    ...ownerCases,
+  ].filter(({ id }) => selected.test(id))
   const { mustRing, mustBeQuiet, missed, needless, errors } = await playTable(cases)
   const summary = `${cases.length} cases: ${mustRing} steps must ring and ${mustBeQuiet} must be quiet; ${missed.length} missed, ${needless.length} needless, ${errors.length} failed actions`
   console.log(summary)

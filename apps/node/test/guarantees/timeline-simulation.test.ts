@@ -85,9 +85,11 @@ test('a timeline has the wait in a spool, the fallback and a hand-back, and forg
     'on-duty ann',
     'skipped ben olga off-duty',
     'sent ann',
+    'delivered ann',
     'fallback unreachable',
     'skipped ann olga not-connected',
     'sent ben',
+    'delivered ben',
     'acknowledged ann',
     'handed-back ann',
     'on-duty ann',
@@ -95,6 +97,7 @@ test('a timeline has the wait in a spool, the fallback and a hand-back, and forg
     'skipped ann handed-back',
     'skipped olga not-connected',
     'sent ben',
+    'delivered ben',
   ])
 
   await time.run(api.people.erase.mutate({ id: ann.id }))

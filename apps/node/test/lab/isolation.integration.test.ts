@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { type Api, createApi } from '@holdfast/api/client/api'
 import { createNodeFetch } from '@holdfast/api/client/node'
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { always } from '../guarantees/duty/plans.ts'
 import { eventually } from '../harness.ts'
 import { Daemon, holdfast } from '../node-process.ts'
 import { type Credential, type EventLog, type NtfyEvent, Phone, visibleAfter } from '../pager-client.ts'
@@ -23,7 +24,12 @@ let cluster: LabCluster
 let ca: string
 let token: string
 let channel: string
-const users = { ana: { id: '', token: '' }, outsider: { id: '', token: '' }, ben: { id: '', token: '' } }
+const users = {
+  ana: { id: '', token: '' },
+  outsider: { id: '', token: '' },
+  ben: { id: '', token: '' },
+  cara: { id: '', token: '' },
+}
 /** By host or by the name of a program in the hub. */
 const doors = new Map<string, number>()
 const daemons = new Map<string, Daemon>()
@@ -161,7 +167,7 @@ beforeAll(async () => {
   const { password } = cluster.admin
   token = (await signIn(cluster.admin.name)).token ?? ''
   const api = apiAt('hf1')
-  for (const name of ['ana', 'outsider', 'ben'] as const) {
+  for (const name of ['ana', 'outsider', 'ben', 'cara'] as const) {
     await api.people.add.mutate({ name, role: 'member', kind: 'person', password })
     const session = await signIn(name)
     users[name] = { id: session.person.id, token: session.token ?? '' }
@@ -254,6 +260,49 @@ test('a node without Raft releases its pagers, tells those that return once, and
   // Unstored alarms stay on the phone while their node is unreachable.
   await heal()
   await eventually('the unstored alarm is cleared', async () => !titles().includes('Not yet stored'))
+})
+
+test('a brief fault rings a colleague only if the packets to the holder’s pagers are dropped', async () => {
+  const api = apiAt('hf1')
+  // These addresses lead to the first node and to the relay, so their packets can be dropped alone.
+  const lossy = [lab.address('hf1').replace(/\d+$/, '101'), '127.0.0.2'] as const
+  await lab.run('hf1', ['ip', 'addr', 'add', `${lossy[0]}/24`, 'dev', 'eth0'])
+  doors.set('lossy', await openDoor(lab, lossy[0], 7443))
+  doors.set('lossy relay', await openDoor(lab, lossy[1], hubPorts.relay))
+  const holders = ['ben', 'cara', 'ana'] as const
+  for (const holder of holders) {
+    const members = [holder, 'outsider']
+    const { id } = await api.channels.create.mutate({ name: `gas-${holder}`, kind: 'group', members })
+    const role = await api.duty.create.mutate({ name: `duty-${holder}`, channel: id, timeZone: 'UTC' })
+    await api.duty.update.mutate({ role: role.id, shifts: always(holder) })
+    onTestFinished(async () => void (await api.channels.archive.mutate({ id })))
+  }
+  await follow(phoneAt('hf1', await addPager('ben')))
+  await follow(phoneAt('relay', await addPager('cara')))
+  await follow(phoneAt('lossy', await addPager('ana')))
+  await follow(phoneAt('lossy', await addPager('ana')), 'socket')
+  await follow(phoneAt('lossy relay', await addPager('ana')))
+  const colleague = await follow(phoneAt('hf2', await addPager('outsider')))
+  const rules = `table inet lossy { chain input { type filter hook input priority 0; ip saddr { ${lossy} } drop; }; }`
+  await lab.run(hub, ['nft', '-f', '-'], rules)
+  healers.push(() => lab.run(hub, ['nft', 'delete table inet lossy']))
+
+  const targets = []
+  for (const holder of holders) {
+    const fault = { channel: `gas-${holder}`, alarmKey: 'gas' }
+    const alarm = { ...fault, text: `Gas for ${holder}`, ack: { ...ack, from: 'any' } } as const
+    targets.push({ channel: fault.channel, seq: (await api.messages.post.mutate(alarm)).seq })
+    if (holder === 'ana') await api.messages.post.mutate({ ...fault, text: 'Gas normal', allClear: true })
+  }
+  const rung = () => colleague.events().flatMap(({ priority = 0, message }) => (priority > 3 ? message : []))
+  await expect.poll(rung, { timeout: 120_000 }).toEqual(['Gas for ana'])
+  const receivers = async (target: { channel: string; seq: number }) => {
+    const { events, people } = await api.alarms.timeline.query(target)
+    return events.flatMap((each) =>
+      each.event === 'delivered' ? each.people.map((n) => people[n]?.name) : [],
+    )
+  }
+  await expect.poll(() => Promise.all(targets.map(receivers))).toEqual([['ben'], ['cara'], ['outsider']])
 })
 
 const faults = {

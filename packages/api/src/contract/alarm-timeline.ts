@@ -31,6 +31,7 @@ export const timelineEvents = [
   'fallback',
   'skipped',
   'sent',
+  'delivered',
   'repeated',
   'acknowledged',
   'help-requested',
@@ -49,6 +50,7 @@ export const fallbackReasons = [
   'handed-back',
   'mention',
   'unreachable',
+  'not-received',
   'overdue',
   'escalated',
   'help',
@@ -141,4 +143,4 @@ export interface AlarmTimeline {
 
 /** The events about 1 recipient. All others concern the whole alarm, even if they name a person. */
 export const isAboutRecipient = ({ event }: Pick<TimelineKind, 'event'>): boolean =>
-  /^(sent|skipped|acknowledged|help-|seen-safe)/.test(event)
+  /^(sent|delivered|skipped|acknowledged|help-|seen-safe)/.test(event)

@@ -15,6 +15,8 @@ export const features = {
   alarmRouting: '0.6.0',
   /** A taken fault rings again when it has no owner, and does not expire. */
   faultOwners: '0.6.0',
+  /** Nodes exchange the receipts of devices, and timelines have `delivered`. */
+  alarmReceipts: '0.6.0',
 } as const
 
 export type Feature = keyof typeof features

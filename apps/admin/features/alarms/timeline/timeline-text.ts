@@ -12,7 +12,7 @@ import { plural, t } from '@lingui/core/macro'
 import { formatDateTime, formatTimeWithSeconds } from '../../../lib/format.ts'
 import { shownName } from '../../../lib/text/shown-name.ts'
 
-const titles: Record<Exclude<TimelineEventName, 'sent'>, string> = {
+const titles: Record<Exclude<TimelineEventName, 'sent' | 'delivered'>, string> = {
   received: t`Report received`,
   spooled: t`Waits in the spool, not yet stored`,
   opened: t`Alarm raised`,
@@ -43,8 +43,15 @@ const sentTitles: Record<RungDevice, string> = {
   terminal: t`Sent to the terminal`,
 }
 
+const deliveredTitles: Record<RungDevice, string> = {
+  pager: t`Received by the pager`,
+  browser: t`Received by the browser`,
+  terminal: t`Received by the terminal`,
+}
+
 export function titleOf({ event, reason, device = 'browser' }: TimelineEvent): string {
   if (event === 'sent') return sentTitles[device]
+  if (event === 'delivered') return deliveredTitles[device]
   return event === 'silenced' && reason === 'shelved'
     ? t({ message: 'Shelved', context: 'timeline' })
     : titles[event]
@@ -56,6 +63,7 @@ const fallbackTexts: Record<FallbackReason, string> = {
   'handed-back': t`Nobody else is on duty`,
   mention: t`The alarm mentions a group or the channel`,
   unreachable: t`Nobody on duty is reachable`,
+  'not-received': t`No device of the people on duty has confirmed the alarm`,
   overdue: t`The deadline has passed`,
   escalated: t`The alarm was escalated early`,
   help: t`Someone needs help`,
@@ -119,7 +127,7 @@ function reasonText(row: TimelineEvent): string | false | undefined {
 export function detailsOf(row: TimelineEvent, people: readonly TimelinePerson[]): string[] {
   const { event, reason, step, channel, protocol, by, times, lastAt = 0, node, site } = row
   // The node matters only where its own connections do.
-  const isLocal = event === 'sent' || event === 'received' || reason === 'outage'
+  const isLocal = event === 'sent' || event === 'delivered' || event === 'received' || reason === 'outage'
   const time = formatTimeWithSeconds(lastAt)
   return [
     step !== undefined && t`Escalation step ${step}`,

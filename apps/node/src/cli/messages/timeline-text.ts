@@ -15,7 +15,11 @@ const titles: Partial<Record<TimelineEventName, string>> = {
 }
 
 export const eventText = ({ event, device }: TimelineEvent): string =>
-  event === 'sent' ? `sent to ${device}` : (titles[event] ?? event.replaceAll('-', ' '))
+  event === 'sent'
+    ? `sent to ${device}`
+    : event === 'delivered'
+      ? `received by ${device}`
+      : (titles[event] ?? event.replaceAll('-', ' '))
 
 const fallbackTexts: Record<FallbackReason, string> = {
   'for-everyone': 'the alarm waits for everyone',
@@ -23,6 +27,7 @@ const fallbackTexts: Record<FallbackReason, string> = {
   'handed-back': 'it was handed back, and nobody else is on duty',
   mention: 'the alarm mentions a group or the channel',
   unreachable: 'nobody on duty is reachable',
+  'not-received': 'no device of the people on duty has confirmed the alarm',
   overdue: 'the deadline has passed',
   escalated: 'the alarm was escalated early',
   help: 'someone needs help',
@@ -91,7 +96,7 @@ function reasonText(row: TimelineEvent): string | false | undefined {
 export function detailsText(row: TimelineEvent, people: readonly TimelinePerson[]): string {
   const { event, step, by, times, lastAt = 0, node, site, reason } = row
   // The node matters only where its own connections do.
-  const isLocal = event === 'sent' || event === 'received' || reason === 'outage'
+  const isLocal = event === 'sent' || event === 'delivered' || event === 'received' || reason === 'outage'
   return [
     step !== undefined && `step ${step}`,
     reasonText(row),

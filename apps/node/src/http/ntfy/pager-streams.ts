@@ -3,6 +3,7 @@ import type { Origin } from '@holdfast/api/contract/calls'
 import type { Since } from '../../services/alarms/pagers/feed/catch-up.ts'
 import type { PagerFeed } from '../../services/alarms/pagers/feed/pager-feed.ts'
 import type { Pager } from '../../services/alarms/pagers/pager-registry.ts'
+import type { Confirmer } from '../../services/alarms/runtime/routing/deliveries.ts'
 import type { HttpDependencies } from '../dependencies.ts'
 
 const streamLimits = {
@@ -16,7 +17,7 @@ const streamLimits = {
 } as const
 
 /** A chunked HTTP response or a WebSocket. */
-export interface Transport {
+export interface Transport extends Confirmer {
   send(events: readonly string[]): void
   bufferedBytes(): number
   /** Ends it so that the app reconnects as soon as possible. */
@@ -71,7 +72,10 @@ export class PagerStreams {
       unsent = [event]
       if (this.#writes.push(write) === 1) queueMicrotask(this.#writeAll)
     }
-    const subscription = this.#feed.subscribe({ pager, origin, send }, since)
+    const connection: Confirmer = {
+      confirm: (onConfirmed) => !own.has(stream) || (unsent === null && transport.confirm(onConfirmed)),
+    }
+    const subscription = this.#feed.subscribe({ pager, origin, send, connection }, since)
     const stream: Stream = {
       openedAt: this.#o.clock.monotonic(),
       sentAt: this.#o.clock.monotonic(),

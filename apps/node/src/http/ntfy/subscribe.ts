@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { WebSocketServer } from 'ws'
 import { DeadPeers } from '../../platform/dead-peers.ts'
+import { Pongs } from '../../platform/pongs.ts'
 import { guardSocket } from '../../platform/socket-guard.ts'
 import { isSilenceRequest, verifyAckToken } from '../../services/alarms/pagers/feed/ack-token.ts'
 import type { PagerFeed } from '../../services/alarms/pagers/feed/pager-feed.ts'
@@ -18,6 +19,7 @@ import { AddressFailover, triesNextAddress } from './address-failover.ts'
 import { PagerStreams, type StreamRequest } from './pager-streams.ts'
 import { SubscribeError } from './subscribe-errors.ts'
 import { basicCredentials, pagerRoute, publicOrigin, subscribeParameters } from './subscribe-request.ts'
+import { TcpReceipts } from './tcp-receipts.ts'
 
 const streamType = 'application/x-ndjson; charset=utf-8'
 /** A subscriber has nothing to say on its WebSocket. */
@@ -27,7 +29,8 @@ type Options = Pick<HttpDependencies, 'clock' | 'closed' | 'logger' | 'budgets'>
 
 export class NtfySubscribe {
   readonly #deadPeers = new DeadPeers()
-  readonly job = this.#deadPeers.job
+  readonly #tcpReceipts = new TcpReceipts()
+  readonly jobs = [this.#deadPeers.job, this.#tcpReceipts.job]
   readonly #feed: PagerFeed
   readonly #o: Options
   readonly #streams: PagerStreams
@@ -93,10 +96,12 @@ export class NtfySubscribe {
           return webSocket.close(1000)
         }
         this.#deadPeers.watch(request.socket)
+        const pongs = new Pongs(webSocket)
         this.#streams.open(stream, {
           send: (events) => {
             for (const event of events) webSocket.send(event)
           },
+          confirm: (onConfirmed) => pongs.confirm(onConfirmed),
           bufferedBytes: () => webSocket.bufferedAmount,
           // After a close frame, the app neither reads nor reconnects until its pings fail, minutes later.
           end: () => webSocket.terminate(),
@@ -184,6 +189,7 @@ export class NtfySubscribe {
           isChunked ? `${(Buffer.byteLength(lines) + 1).toString(16)}\r\n${lines}\n\r\n` : `${lines}\n`,
         )
       },
+      confirm: (onConfirmed) => this.#tcpReceipts.confirm(socket, onConfirmed),
       bufferedBytes: () => socket.writableLength,
       end: () => response.end(),
       destroy: () => socket.destroy(),

@@ -7,7 +7,7 @@ import { type AddressInfo, connect, createServer, type Server, type Socket } fro
 import type { Config } from '../../config/config.ts'
 import type { Part } from '../../data/part.ts'
 import { unmapped } from '../../platform/address-scope.ts'
-import { DeadPeers } from '../../platform/dead-peers.ts'
+import { DeadPeers, deadPeerLimits } from '../../platform/dead-peers.ts'
 import type { Prove } from '../../trust/relay-proof.ts'
 import { clientAddress } from '../server/client-address.ts'
 import { listen } from '../server/listen.ts'
@@ -30,7 +30,7 @@ export interface PassThroughOptions {
 export class PassThrough implements Part {
   readonly name = 'relay'
   /** The node cannot notice that a client has vanished, because the relay acknowledges its data. */
-  readonly #deadPeers = new DeadPeers()
+  readonly #deadPeers = new DeadPeers(deadPeerLimits.relay)
   readonly jobs = [this.#deadPeers.job]
   /** The TCP port that it listens on; 0 before the start. */
   port = 0

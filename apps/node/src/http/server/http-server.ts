@@ -108,7 +108,7 @@ export class HttpServer implements AsyncDisposable {
       holdSilent: this.#admission.holdSilent,
     })
     this.#pagers = dependencies.pagerFeed && new NtfySubscribe(dependencies.pagerFeed, dependencies)
-    if (this.#pagers) this.jobs.push(this.#pagers.job)
+    if (this.#pagers) this.jobs.push(...this.#pagers.jobs)
     this.#downloads = new Downloads(dependencies)
     this.#transfers = new FileTransfers(dependencies)
     this.#site = dependencies.site && new SiteTransfers(dependencies.site, dependencies.clock)

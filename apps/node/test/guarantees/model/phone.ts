@@ -35,6 +35,8 @@ export class Phone implements Device {
     const { topic, user, password } = this.#credential
     const { port, ca, http } = this.account.node
     const headers = basic(user, password)
+    // The app gives up a connection that has lost its signal, and never reads what was sent on it.
+    if (this.#socket?.isPaused) this.#socket.removeAllListeners('message').terminate()
     if (this.#cursor === null) {
       const { status, body } = await http.call(`/${topic}/json?poll=1&since=all`, { headers })
       if (status !== 200) throw new Error(`${this.#name} cannot subscribe: ${body}`)
@@ -57,6 +59,16 @@ export class Phone implements Device {
 
   disconnect(): void {
     this.#socket?.terminate()
+  }
+
+  /** Its packets are lost, as in a lift, so the node sees an open connection. */
+  loseSignal(): void {
+    this.#socket?.pause()
+  }
+
+  /** The connection has survived, and the lost packets are sent again. */
+  regainSignal(): void {
+    this.#socket?.resume()
   }
 
   /** Nobody swipes notifications away, which is the worst case for the limit. */

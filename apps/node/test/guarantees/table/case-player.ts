@@ -155,6 +155,8 @@ export class CasePlayer {
         return await this.#startBeats()
       case 'connect':
       case 'disconnect':
+      case 'loseSignal':
+      case 'regainSignal':
         return await this.#phone(action.by)[action.t]()
       case 'look':
         this.#oldButtons = await this.#buttons(action.by)

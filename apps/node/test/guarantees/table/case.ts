@@ -21,6 +21,8 @@ export type Action =
       answer?: 'safe' | 'help'
     }
   | { t: 'disconnect' | 'connect' | 'mute' | 'removeMember' | 'suspend' | 'suspend' | 'takeDuty'; by: Person }
+  /** Without a signal, the pager's packets are dropped and its connection stays open. */
+  | { t: 'loseSignal' | 'regainSignal'; by: Person }
   | { t: 'raise'; by: Person; text: string; rollCall?: true }
   | { t: 'shelve' | 'shelveTaken' | 'override'; by: Person; forS: number }
   | { t: 'silence'; forS: number; key?: string; isForEverySource?: true }
@@ -59,6 +61,8 @@ export interface Case {
   holder?: Person
   /** Their pagers are at the core, also when the source is at the site. */
   atCore?: string
+  /** Their pagers are at the site, also when the source is at the core. */
+  atSite?: string
   /** The source is at the core, also when the pagers are at the site. */
   isSourceAtCore?: true
   /** The channel escalates to `c`. */

@@ -120,7 +120,7 @@ class Table {
       const serial = ++this.#serial
       const phones = peopleOf(subject).map((person) => [
         person,
-        phoneAt(subject.atCore?.includes(person) ? core : place),
+        phoneAt(subject.atCore?.includes(person) ? core : subject.atSite?.includes(person) ? site : place),
       ])
       return new CasePlayer(subject, {
         ...{ ...shared, owner, name: `case-${1000 + serial}`, phones: Object.fromEntries(phones) },

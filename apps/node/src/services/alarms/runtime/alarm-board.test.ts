@@ -3,6 +3,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
 import { operationOf, operationText } from '../../../state/operations/codec.ts'
 import { TestClock } from '../../../trust/clock-fixture.ts'
+import { Receipts } from '../../devices/presence/receipts.ts'
 import { Roster } from '../duty/roster.ts'
 import { AlarmAges } from './alarm-ages.ts'
 import { AlarmBoard } from './alarm-board.ts'
@@ -15,7 +16,7 @@ test('an answer that commits while its alarm is read appears together with the c
   const board = new AlarmBoard({
     ...{ db, clock, remoteCore: null, directory: machine.machine.directory },
     ages: new AlarmAges(clock, { read: () => undefined, note() {} }),
-    presence: { isIsolated: false },
+    presence: { isIsolated: false, receipts: new Receipts(() => {}) },
     conversations: { sentBefore: () => null },
     roster: new Roster({ clock, remoteCore: null, directory: machine.machine.directory }),
   })

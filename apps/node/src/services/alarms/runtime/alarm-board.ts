@@ -105,6 +105,7 @@ export class AlarmBoard {
       this.#agenda.wake(id)
       this.#isSpoolStale = true
     })
+    options.presence.receipts.onShared = (id) => this.#agenda.wake(id)
     this.#readSnapshot = options.db.transaction(this.#read.bind(this))
     this.#overlay = new QueuedAlarms({ ...options, rows: this.#rows })
     const dequeue = (all: readonly { entry: PendingEffect }[]) => {

@@ -10,6 +10,7 @@ import { AlarmRepeats } from './alarm-repeats.ts'
 import type { AlarmRinger } from './alarm-ringer.ts'
 import { Escalator, type EscalatorOptions } from './escalator.ts'
 import { Reopener, type ReopenerOptions } from './reopening/reopener.ts'
+import type { Deliveries } from './routing/deliveries.ts'
 
 /** The resolution of deadlines, repeats and reminders. */
 const tickMs = 250
@@ -33,6 +34,8 @@ interface AlarmRuntimeOptions
   alarmAges: AlarmAges
   alarmFeed: AlarmRinger
   alarmFrames: AlarmOutput
+  connectionRings: { helpRequests: BoardListener }
+  deliveries: Pick<Deliveries, 'tick'>
   timelineWriter: { routing: BoardListener | null }
   standing: Standing
   clock: Clock
@@ -45,8 +48,14 @@ interface AlarmRuntimeOptions
 export function alarmRuntimePart(options: AlarmRuntimeOptions, { isWorker = false } = {}): Part {
   const { liveAlarms: board, alarmAges: ages, alarmFeed: ringer, alarmFrames: frames, standing } = options
   const { routing } = options.timelineWriter
-  const listeners = [...(routing ? [routing] : []), frames, new AlarmRepeats({ board, ringer })]
+  const listeners = [
+    ...(routing ? [routing] : []),
+    frames,
+    options.connectionRings.helpRequests,
+    new AlarmRepeats({ board, ringer }),
+  ]
   const repeat = () => {
+    options.deliveries.tick()
     board.update()
     ringer.ringDue()
     frames.sendCountsIfDue()

@@ -17,6 +17,7 @@ import { AlarmRinger } from './alarm-ringer.ts'
 import { Escalator } from './escalator.ts'
 import { Reopener } from './reopening/reopener.ts'
 import { AlarmRouter } from './routing/alarm-router.ts'
+import { receiptKey } from './routing/deliveries.ts'
 
 const [second, hour] = [1000, 3_600_000]
 const [olga, anna, cara] = [1, 2, 4]
@@ -121,6 +122,11 @@ async function runtime() {
       node.presence.connected(connection)
       return () => node.presence.disconnected(connection)
     },
+    /** The user's pager confirms the alarms that ring it. */
+    confirm(personNo) {
+      for (const id of node.ringer.waitingIds(personNo))
+        node.presence.receipts.add([receiptKey(node.board.get(id).alarm), idOf('p', personNo), 'pager'], true)
+    },
     isolate: () => node.presence.setIsolated(true),
     /** The alarms that ring a user. */
     ringing: (personNo) => node.ringer.waitingIds(personNo).map((id) => node.board.get(id)),
@@ -223,13 +229,43 @@ test('an alarm follows a handover, and rings everyone at its deadline', async ()
 })
 
 test('an alarm waits 30 s from the disconnection of its holder', async () => {
-  const { addRole, perform, connect, send, after, around } = await runtime()
+  const { addRole, perform, connect, confirm, send, after, around } = await runtime()
   addRole()
   perform(anna, { t: 'takeDuty', role })
   const disconnect = connect(anna)
   send(hour)
+  confirm(anna)
   await after(10 * second)
   disconnect()
+  expect(await around(30 * second, onDuty)).toEqual([[anna], null])
+})
+
+test('an alarm waits 30 s from its oldest text that the connected holder has not confirmed', async () => {
+  const { addRole, perform, connect, confirm, send, after, around } = await runtime()
+  addRole()
+  perform(anna, { t: 'takeDuty', role })
+  connect(anna)
+  send(hour)
+  // Each receipt arrives after the next text.
+  for (const body of ['Pump is warm', 'Pump is hot', 'Pump is on fire']) {
+    await after(20 * second)
+    confirm(anna)
+    send(hour, { body })
+  }
+  await after(10 * second)
+  send(hour, { body: 'Pump has stopped' })
+  expect(await around(20 * second, ([{ routing }]) => routing.fallback)).toEqual([undefined, 'not-received'])
+})
+
+test('a receipt from before a silence does not count after it', async () => {
+  const { addRole, perform, connect, confirm, send, after, around } = await runtime()
+  addRole()
+  perform(anna, { t: 'takeDuty', role })
+  connect(anna)
+  send(hour)
+  confirm(anna)
+  perform(olga, { t: 'silence', key: 'pump', forMs: hour, reason: 'Service' })
+  await after(hour)
   expect(await around(30 * second, onDuty)).toEqual([[anna], null])
 })
 
@@ -289,12 +325,12 @@ test('an unstored alarm rings everyone from the end of a silence, and does not e
   expect(ringing(cara)).toEqual([])
 })
 
-test('an unstored alarm that is over rings until someone at the isolated node could hear it', async () => {
-  const { connect, spool, after, around, ringing, isolate } = await runtime()
+test('an unstored alarm that is over rings until someone at the isolated node has received it', async () => {
+  const { confirm, spool, after, around, ringing, isolate } = await runtime()
   isolate()
   spool(spooledFault, { priority: 'normal', allClear: true })
   await after(hour)
-  connect(anna)
+  confirm(anna)
   expect(await around(15 * second, () => ringing(anna).length)).toEqual([1, 0])
 })
 
@@ -320,12 +356,13 @@ test('a taken alarm rings again after its time to clear', async () => {
   expect(await around(20 * second, count)).toEqual([0, 1])
 })
 
-test('a cleared alarm rings for 15 s once someone connects, and not again after a crash', async () => {
-  const { perform, connect, send, after, around, crash } = await runtime()
+test('a cleared alarm rings for 15 s once a device confirms it, and not again after a crash', async () => {
+  const { perform, connect, confirm, send, after, around, crash } = await runtime()
+  connect(anna)
   send(hour)
   perform(olga, { t: 'send', body: 'Pump runs', alarmKey: 'pump', allClear: true })
   expect(isHeard(await after(hour))).toBe(false)
-  connect(anna)
+  confirm(anna)
   expect(await around(15 * second, isHeard)).toEqual([false, true])
   await crash()
   expect(isHeard(await after(0))).toBe(true)

@@ -15,6 +15,7 @@ export const batchLimits = {
 const name = z.string().max(200)
 const time = z.int().min(0)
 const silence = z.enum(['shelved', 'maintenance'])
+const device = z.enum(['pager', 'browser', 'terminal'])
 const kind = <Event extends string, Shape extends z.ZodRawShape>(event: Event, detail: Shape) =>
   z.object({
     alarm: name,
@@ -51,8 +52,9 @@ const observation: z.ZodType<TimelineRecord> = z.discriminatedUnion('event', [
   }),
   kind('sent', {
     reason: z.enum(['repeat', 'help']).exactOptional(),
-    device: z.enum(['pager', 'browser', 'terminal']),
+    device,
   }),
+  kind('delivered', { device }),
 ])
 
 /** Leaves out invalid records, such as the kinds of a later release. */

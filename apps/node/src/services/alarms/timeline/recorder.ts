@@ -45,6 +45,11 @@ export class TimelineRecorder {
     this.#add(this.#openRecord(id, 'sent', device, reason), personNo)
   }
 
+  /** A device of the person has confirmed that it has the alarm. */
+  delivered(id: string, personNo: number, device: RungDevice): void {
+    if (this.isOn) this.#add(this.#openRecord(id, 'delivered', device, undefined), personNo)
+  }
+
   /** The person's pager has put the alarm into its backlog. */
   deferred(id: string, personNo: number): void {
     if (this.isOn) this.#add(this.#openRecord(id, 'skipped', 'pager', 'backlog'), personNo)
@@ -106,18 +111,18 @@ export class TimelineRecorder {
     else spans.push(spanOf(now, [personNo]))
   }
 
-  /** The reason determines the event. */
   #openRecord(
     id: string,
-    event: 'sent' | 'skipped',
+    event: 'sent' | 'delivered' | 'skipped',
     device: RungDevice,
     reason: string | undefined,
   ): TimelineRecord {
     const latest = this.#latest
-    if (latest?.alarm === id && latest.detail.device === device && latest.detail.reason === reason)
-      return latest
+    const isSameKind = (each: TimelineRecord) =>
+      each.event === event && each.detail.device === device && each.detail.reason === reason
+    if (latest?.alarm === id && isSameKind(latest)) return latest
     const records = this.#open.get(id) ?? []
-    this.#latest = records.find(({ detail }) => detail.device === device && detail.reason === reason)
+    this.#latest = records.find(isSameKind)
     if (this.#latest !== undefined) return this.#latest
     const record: TimelineRecord = {
       alarm: id,

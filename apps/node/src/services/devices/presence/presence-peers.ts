@@ -48,12 +48,22 @@ const personSchema = z.object({
   devices: z.array(deviceSchema).max(1000),
 })
 
+/** The key of an alarm's revision, a person ID, and the kind of that person's device that has received it. */
+const receiptSchema = z.tuple([
+  z.string().max(32),
+  z.string().max(64),
+  z.enum(['pager', 'browser', 'terminal']),
+])
+export type Receipt = z.infer<typeof receiptSchema>
+export const receiptsPerMessage = 500
+
 /**
  * A change says what is new of some people. A whole state comes in numbered parts of one round; what it does not name is
  * not there. Parts of a round that lost one are of no use, and the round comes again.
  */
 export const presenceMessageSchema = z.object({
   people: z.array(personSchema).max(10_000),
+  receipts: z.array(receiptSchema).max(receiptsPerMessage).optional(),
   whole: z.object({ round: z.int(), part: z.int().min(0), last: z.boolean() }).optional(),
 })
 export type PresenceMessage = z.infer<typeof presenceMessageSchema>

@@ -25,6 +25,7 @@ import {
   wholeOf,
 } from './presence-peers.ts'
 import { commonObstacle, obstacleOf, ReachLosses } from './reach.ts'
+import { Receipts } from './receipts.ts'
 import { RemotePresence } from './remote-presence.ts'
 
 /** Changes gather for so long before they are told. */
@@ -84,6 +85,10 @@ export class Presence {
   onEachChange: (personId: string) => void = () => {}
   private changes = 0
   private teller: NodeJS.Timeout | null = null
+  readonly receipts = new Receipts((message) => {
+    this.others?.peers.send(presenceKind, message)
+    for (const tell of this.edges.values()) tell?.(message)
+  })
   readonly jobs = [new Job({ name: 'last-seen', everyMs: storeMs, run: () => this.store() })]
 
   constructor(options: PresenceOptions) {
@@ -95,6 +100,7 @@ export class Presence {
     this.storedSite = options.lastSite
     this.remote = new RemotePresence({
       clock: this.clock,
+      receipts: this.receipts,
       onChanged: (personId) => {
         if (this.edges.size > 0) this.others?.untold.add(personId)
         this.due(personId)
@@ -129,7 +135,7 @@ export class Presence {
     const present = new Set([...this.here.keys(), ...this.remote.people()])
     const people = [...present].map((personId) => this.elsewhere(personId, edgeId))
     this.round += 1
-    for (const message of wholeOf(people, this.round)) tell(message)
+    for (const message of [...wholeOf(people, this.round), ...this.receipts.all()]) tell(message)
   }
 
   /** An edge node says who is connected to it. */
@@ -424,10 +430,8 @@ export class Presence {
     if (others === null) return
     this.round += 1
     const people = new Set([...this.connectedPeople(), ...this.lastSeen.keys()])
-    for (const message of wholeOf(
-      [...people].map((personId) => this.own(personId)),
-      this.round,
-    ))
+    const own = [...people].map((personId) => this.own(personId))
+    for (const message of [...wholeOf(own, this.round), ...this.receipts.all()])
       others.peers.sendTo(nodeId, presenceKind, message)
   }
 

@@ -6,6 +6,7 @@ import {
   type PresenceMessage,
   presenceMessageSchema,
 } from './presence-peers.ts'
+import type { Receipts } from './receipts.ts'
 
 /** A node whose link ended is given so long to come back before its people count as gone. */
 export const remoteGraceMs = 5000
@@ -38,12 +39,14 @@ export class RemotePresence {
   private readonly onChanged: (personId: string) => void
   private readonly onSeen: (personId: string, at: number) => void
   private readonly onEnded: (personId: string, device: RemoteDevice, at: number) => void
+  private readonly receipts: Pick<Receipts, 'heard'> | undefined
   private readonly nodes = new Map<string, RemoteNode>()
   /** By person: the nodes that they are connected to. */
   private readonly where = new Map<string, Set<string>>()
 
   constructor(options: {
     clock: Clock
+    receipts?: Pick<Receipts, 'heard'>
     /** What is known of a person's connections has changed. */
     onChanged: (personId: string) => void
     /** Another node had a sign of life of a person. */
@@ -52,6 +55,7 @@ export class RemotePresence {
     onEnded: (personId: string, device: RemoteDevice, at: number) => void
   }) {
     this.clock = options.clock
+    this.receipts = options.receipts
     this.onChanged = options.onChanged
     this.onSeen = options.onSeen
     this.onEnded = options.onEnded
@@ -67,6 +71,7 @@ export class RemotePresence {
   heard(payload: unknown, nodeId: string): void {
     const message = presenceMessageSchema.safeParse(payload).data
     if (message === undefined) return
+    this.receipts?.heard(message)
     if (message.whole !== undefined) this.heardWhole(nodeId, message.whole, message.people)
     else if (this.nodes.get(nodeId)?.known) this.change(nodeId, message.people)
   }

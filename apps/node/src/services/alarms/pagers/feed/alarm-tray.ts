@@ -24,7 +24,7 @@ const unstoredSlots = Array.from(
   (_, n) => `unstored-${n % 2}-${n >> 1}`,
 )
 
-type TrayAlarms = Pick<PagerAlarms, 'item' | 'omittedFor' | 'sent' | 'deferred'>
+type TrayAlarms = Pick<PagerAlarms, 'item' | 'omittedFor' | 'sent' | 'deferred' | 'expectReceipt'>
 type Queue = Map<string, Ask>
 type Level = 'urgent' | 'other'
 const levels = ['urgent', 'other'] as const
@@ -177,7 +177,10 @@ export class AlarmTray {
     const isEmpty = this.#backlogSize === 0 && this.#allLanes.every(({ due }) => due.size === 0)
     if (!isEmpty && this.#overflowBudget.take(now) === 0) return
     this.#isOverflowStale = false
-    const items = isEmpty ? [] : this.#waiting()
+    const waiting = isEmpty ? [] : this.#waiting()
+    // A holder whose pager is full has been reached, so the others need not wake.
+    for (const alarm of waiting) this.#expectReceipt(alarm, true)
+    const items = waiting.map(({ item }) => item)
     const next = items.length === 0 ? null : overflowNotification(this.#writer.say, items, this.#omitted)
     if (next?.message === this.#overflow?.message) return
     this.#overflow = next
@@ -186,17 +189,17 @@ export class AlarmTray {
   }
 
   /** The current texts of the alarms that have no notification. */
-  #waiting(): Item[] {
-    const items: Item[] = []
+  #waiting(): Pick<Listed, 'id' | 'item'>[] {
+    const items: Pick<Listed, 'id' | 'item'>[] = []
     for (const level of levels)
       for (const id of this.#backlog[level].byId.keys()) {
         const item = this.#alarms.item(id, this.#personNo)
-        if (item) items.push(item)
+        if (item) items.push({ id, item })
       }
     for (const { due } of this.#allLanes)
       for (const id of due.keys()) {
         const item = this.#alarms.item(id, this.#personNo)
-        if (item && !this.isVisible(id)) items.push(item)
+        if (item && !this.isVisible(id)) items.push({ id, item })
       }
     return items
   }
@@ -302,7 +305,15 @@ export class AlarmTray {
     const slot = pool.shift() as string
     this.#cards.push({ slot, pool, level: levelOf(notification), alarms })
     this.#writer.show(slot, notification, head)
-    for (const alarm of alarms) this.#alarms.sent(alarm, this.#personNo)
+    for (const alarm of alarms) {
+      this.#alarms.sent(alarm, this.#personNo)
+      this.#expectReceipt(alarm, false)
+    }
+  }
+
+  #expectReceipt(alarm: Pick<Listed, 'id' | 'item'>, isListed: boolean): void {
+    const { connection } = this.#writer
+    if (connection) this.#alarms.expectReceipt(connection, alarm, this.#personNo, isListed)
   }
 
   /** Evicts an old card, but never that of the strictest alarm. It prefers one whose subjects are also on other cards. */

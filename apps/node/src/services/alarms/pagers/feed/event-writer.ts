@@ -1,4 +1,5 @@
 import type { Clock } from '../../../../platform/clock.ts'
+import type { Confirmer } from '../../runtime/routing/deliveries.ts'
 import { english, type Say } from '../pager-languages.ts'
 import type { Pager } from '../pager-registry.ts'
 import { uniqueId } from './event-ids.ts'
@@ -11,6 +12,8 @@ export interface Subscriber {
   origin: string
   /** Sends one event as JSON text. */
   send(event: string): void
+  /** A poll has none, because nothing shows whether its response has arrived. */
+  connection?: Confirmer | undefined
 }
 
 /** Writes the events of 1 stream or poll. */
@@ -34,6 +37,10 @@ export class EventWriter {
   /** The current language of the pager's owner. */
   get say(): Say {
     return this.#say()
+  }
+
+  get connection(): Confirmer | undefined {
+    return this.#subscriber.connection
   }
 
   control(name: 'open' | 'keepalive'): void {

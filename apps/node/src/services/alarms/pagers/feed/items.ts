@@ -15,6 +15,7 @@ import { dutyNoticeOf } from '../../../../state/built-in-programs.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
 import type { BoardAlarm } from '../../runtime/alarm-board.ts'
+import { receiptKey } from '../../runtime/routing/deliveries.ts'
 import { english, Renderings, type Say } from '../pager-languages.ts'
 import { type Item, messageBytes, soundHint, withoutText } from './notifications.ts'
 import type { Page } from './pages.ts'
@@ -187,6 +188,7 @@ export class Items {
       message: message || withoutText(say),
       priority: priorityOf(priorities[alarm.priority], true),
       dueAt: this.#facts.dueAt(alarm),
+      receiptKey: receiptKey(alarm),
       ...(unstored ? { unstored: ref } : { path: pathOf(ref.channel, alarm.textSeq ?? alarm.seq) }),
       ...(message === '' && { isHidden: true }),
       ...(isRollCall && { isAboutPeople: true }),

@@ -35,6 +35,8 @@ export interface Notification {
 export interface Item extends Omit<Notification, 'buttons'> {
   /** Of an alarm: its deadline in ms since 1970. */
   dueAt?: number
+  /** Of an alarm: the `receiptKey` of its revision. */
+  receiptKey?: string
   /** A roll call or a request for help. */
   isAboutPeople?: true
   /** Of an alarm whose message is only `withoutText`. */

@@ -14,10 +14,11 @@ import type { AlarmBoard } from '../../runtime/alarm-board.ts'
 import type { AlarmFeed } from '../../runtime/alarm-feed.ts'
 import { waitsFor } from '../../runtime/alarm-repeats.ts'
 import { rings } from '../../runtime/routing/alarm-router.ts'
+import type { Confirmer, Deliveries } from '../../runtime/routing/deliveries.ts'
 import type { UnstoredAlarms } from '../../runtime/unstored/unstored-alarms.ts'
 import type { TimelineRecorder } from '../../timeline/recorder.ts'
 import { english, type Say } from '../pager-languages.ts'
-import type { Ask } from './backlog.ts'
+import type { Ask, Listed } from './backlog.ts'
 import type { Items } from './items.ts'
 import type { Item } from './notifications.ts'
 import { PagerActions, type PagerActionsOptions } from './pager-actions.ts'
@@ -33,6 +34,7 @@ export interface PagerAlarmsOptions extends Pick<PagerActionsOptions, 'clock'> {
   directory: Directory
   db: Database.Database
   alarmFeed: AlarmFeed
+  deliveries: Pick<Deliveries, 'written'>
   timeline: Pick<TimelineRecorder, 'sent' | 'deferred'>
   liveAlarms: Pick<
     AlarmBoard,
@@ -77,6 +79,23 @@ export class PagerAlarms {
     if (id.startsWith(helpPrefix))
       this.#o.timeline.sent(id.slice(helpPrefix.length), personNo, 'pager', 'help')
     else this.#o.timeline.sent(id, personNo, 'pager', cause === 'reminder' ? 'again' : 'new')
+  }
+
+  /** Asks the stream for a receipt. @param isListed the alarm appears only among the further open alarms */
+  expectReceipt(
+    stream: Confirmer,
+    { id, item }: Pick<Listed, 'id' | 'item'>,
+    personNo: number,
+    isListed = false,
+  ): void {
+    if (item.receiptKey === undefined) return
+    this.#o.deliveries.written(stream, {
+      alarmId: id,
+      key: item.receiptKey,
+      personNo,
+      device: 'pager',
+      isListed,
+    })
   }
 
   /** The user's pager has no room for a new alarm now. */

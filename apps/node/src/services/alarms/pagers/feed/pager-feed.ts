@@ -293,13 +293,13 @@ export class PagerFeed implements Part {
   }
 
   /** Sends `open`, the missed events and then live ones. `caughtUp` rejects if the missed events cannot be read. */
-  subscribe({ pager, origin, send }: Subscriber, since: Since) {
+  subscribe({ pager, origin, send, connection }: Subscriber, since: Since) {
     // The previous connection may be dead without this node knowing it yet.
     const previous = this.#streamsOf(pager).at(-1)
     const tray = previous ? trayOf(previous) : this.#trays.get(pager.deviceId)
     this.#trays.delete(pager.deviceId)
     const writer = this.#writer(
-      { pager, origin, send: (event) => subscription.isClosed || send(event) },
+      { pager, origin, connection, send: (event) => subscription.isClosed || send(event) },
       since,
     )
     const subscription: Subscription = new Subscription(this.#context, pager, writer)

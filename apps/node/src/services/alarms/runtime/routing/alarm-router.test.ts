@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { idOf, TestMachine } from '../../../../state/machine-fixture.ts'
 import { TestClock } from '../../../../trust/clock-fixture.ts'
+import { Receipts } from '../../../devices/presence/receipts.ts'
 import { AlarmRouter } from './alarm-router.ts'
 
 test('an alarm that was queued on a silent link rings the site as soon as the link counts as down', () => {
@@ -11,7 +12,10 @@ test('an alarm that was queued on a silent link rings the site as soon as the li
   const router = new AlarmRouter({
     ...{ clock, directory: core.machine.directory, remoteCore: { state } },
     // The holder is connected to the core.
-    presence: { reachOf: () => (state.isLive ? 'pager' : null), unreachableForMs: () => 0, lagMs: 0 },
+    presence: {
+      ...{ reachOf: () => (state.isLive ? 'pager' : null), unreachableForMs: () => 0, lagMs: 0 },
+      receipts: new Receipts(() => {}),
+    },
     roster: {
       ...{ silences: () => [], ringFirst: () => [{}] },
       ...{ upcoming: () => [{ until: Infinity }], holders: () => [2] },

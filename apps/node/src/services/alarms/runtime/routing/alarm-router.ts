@@ -8,14 +8,17 @@ import { isWaiting, ringsOnce } from '../../../../state/alarms/alarm-states.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import type { DutyRole } from '../../../../state/duty/roles.ts'
 import { matches, subjectOf } from '../../../../state/duty/silences.ts'
+import { coreSupports } from '../../../../state/feature-gates.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
 import type { Roster } from '../../duty/roster.ts'
 import type { AlarmAges } from '../alarm-ages.ts'
 import { outageAfterMs } from '../unstored/spool-list.ts'
+import { receiptKey } from './deliveries.ts'
 import { hasBeenHeard, remainingRingMs } from './hearing.ts'
 
-/** A holder whose Wi-Fi drops for a moment must not wake the whole channel. The wait counts from the disconnection. */
+/** A holder whose Wi-Fi drops for a moment must not wake the whole channel. The wait counts from the disconnection, or else from the alarm. */
 const reconnectMs = 30_000
+const maxUnconfirmed = 256
 
 /** The recipients whom an open alarm rings now. */
 export interface Routing {
@@ -25,6 +28,8 @@ export interface Routing {
   readonly silencedUntil: number | null
   /** Monotonic time since which nobody on duty can be rung. */
   readonly unreachableSince?: number
+  /** The revisions since the last one that a holder has received, oldest first, each with the monotonic time at which it began to ring. */
+  readonly unconfirmed?: readonly { key: string; since: number }[] | undefined
   /** The person who has handed the alarm back, and whom it does not ring. */
   readonly spared?: number
   /** It is cleared and has rung, so it rings nobody. */
@@ -61,7 +66,7 @@ export interface AlarmRouterOptions {
   directory: Directory
   presence: Pick<
     Presence,
-    'reachOf' | 'unreachableReason' | 'unreachableForMs' | 'lagMs' | 'isIsolated' | 'version'
+    'reachOf' | 'unreachableReason' | 'unreachableForMs' | 'lagMs' | 'isIsolated' | 'version' | 'receipts'
   >
   clock: Clock
   roster: Roster
@@ -116,11 +121,13 @@ export class AlarmRouter {
     const routing = byDuty.fallback ? this.#afterHandBack(current, circumstances, byDuty) : byDuty
     const mayBeCleared = isWaiting(alarm) && (alarm.alarmKey !== null || ringsOnce(alarm))
     // An edge node receives an alarm before its text.
-    const isAudible = () =>
+    const isReceived = () =>
       routing.silencedUntil === null &&
       data !== undefined &&
-      this.#reaches(routing.onDuty ?? recipients, alarm)
-    return mayBeCleared && hasBeenHeard(this.#o, alarm, isAudible) && ringsOnce(alarm) ? heard : routing
+      (this.#hasReceipts ? this.#hasSounded(alarm) : this.#reaches(routing.onDuty ?? recipients, alarm))
+    // The ring at the end of a silence needs its own proof.
+    if (routing.silencedUntil !== null) this.#o.presence.receipts.forget(receiptKey(alarm))
+    return mayBeCleared && hasBeenHeard(this.#o, alarm, isReceived) && ringsOnce(alarm) ? heard : routing
   }
 
   /**
@@ -136,6 +143,7 @@ export class AlarmRouter {
     if (silencedUntil !== null) ends.push(silencedUntil - clock.now())
     if (onDuty !== null) {
       ends.push(ringsOnce(alarm) ? Infinity : remainingMs, unreachableSince + reconnectMs - clock.monotonic())
+      ends.push((routing.unconfirmed?.[0]?.since ?? Infinity) + reconnectMs - clock.monotonic())
       for (const role of this.#rolesOf(current, directory.channelsByNo.get(alarm.channelNo)?.id ?? ''))
         ends.push(this.#dutyOf(role).until - clock.now())
     }
@@ -162,6 +170,35 @@ export class AlarmRouter {
     const others = [...recipients].filter((no) => no !== spared)
     if (!this.#reaches(others, alarm)) return all
     return previous?.spared === spared ? previous : { ...all, spared }
+  }
+
+  /** During an update, a device at a member with the previous release gives no receipts. */
+  get #hasReceipts(): boolean {
+    return coreSupports(this.#o.directory, 'alarmReceipts')
+  }
+
+  #hasSounded(alarm: Alarm): boolean {
+    const { pager, browser } = this.#o.presence.receipts.of(receiptKey(alarm), alarm.id)
+    return pager !== undefined || browser !== undefined
+  }
+
+  /** A fault may change faster than its receipts arrive, so the wait counts from the oldest revision without one. */
+  #unconfirmed(
+    alarm: Alarm,
+    holderIds: readonly string[],
+    known: Routing['unconfirmed'],
+  ): Routing['unconfirmed'] {
+    const { presence, clock } = this.#o
+    const isReceived = (key: string) =>
+      Object.values(presence.receipts.of(key, alarm.id)).some((ids) => holderIds.some((id) => ids.has(id)))
+    const key = receiptKey(alarm)
+    if (!this.#hasReceipts || isReceived(key)) return undefined
+    const rest = known?.slice(known.findLastIndex((each) => isReceived(each.key)) + 1) ?? []
+    if (rest.at(-1)?.key === key) return rest.length === known?.length ? known : rest
+    return [
+      ...rest.toSpliced(1, Math.max(0, rest.length - maxUnconfirmed)),
+      { key, since: clock.monotonic() },
+    ]
   }
 
   #reaches(people: Iterable<number>, { channelNo }: Alarm): boolean {
@@ -203,11 +240,16 @@ export class AlarmRouter {
     const mentioned = people.flatMap((id) => directory.people.get(id)?.no ?? []).filter(isAsked)
     const onDuty = [...new Set([...holders, ...mentioned])]
     const same = previous?.onDuty?.join() === onDuty.join() ? previous : undefined
-    const routing = { onDuty, silencedUntil }
     const served = directory.channels.get(channelId)
     const holderIds = holders.map((no) => directory.peopleByNo.get(no)?.id ?? '')
-    if (holderIds.some((id) => presence.reachOf(id, served) !== null))
-      return same !== undefined && same.unreachableSince === undefined ? same : routing
+    const now = clock.monotonic()
+    const unconfirmed = this.#unconfirmed(alarm, holderIds, same?.unconfirmed)
+    const isReachable = holderIds.some((id) => presence.reachOf(id, served) !== null)
+    if (now - (unconfirmed?.[0]?.since ?? now) >= reconnectMs)
+      return isReachable ? fallback['not-received'] : fallback.unreachable
+    const routing = { onDuty, silencedUntil, unconfirmed }
+    const isSame = same !== undefined && same.unconfirmed === unconfirmed
+    if (isReachable) return isSame && same.unreachableSince === undefined ? same : routing
     // The holder may be on the other side of the outage, which an earlier alarm has met before the site noticed it.
     const { isLive = true, since = null } = remoteCore?.state ?? {}
     if (alarm.seq === 0 && !isLive && (previous === undefined || alarm.at < (since ?? 0)))
@@ -217,10 +259,9 @@ export class AlarmRouter {
       reconnectMs - presence.lagMs,
       ...holderIds.map((id) => presence.unreachableForMs(id)),
     )
-    const now = clock.monotonic()
-    if (same?.unreachableSince !== undefined)
-      return now - same.unreachableSince < reconnectMs ? same : fallback.unreachable
-    return waitedMs < reconnectMs ? { ...routing, unreachableSince: now - waitedMs } : fallback.unreachable
+    const unreachableSince = same?.unreachableSince ?? now - waitedMs
+    if (now - unreachableSince >= reconnectMs) return fallback.unreachable
+    return isSame && same.unreachableSince !== undefined ? same : { ...routing, unreachableSince }
   }
 
   /** An alarm that has just arrived shows that the outage is over, although the node may not have noticed yet. */

@@ -1,4 +1,4 @@
-/** Ends the ring of a cleared alarm once someone could hear it. Each node decides for its own devices. */
+/** Ends the ring of a cleared alarm once a device has confirmed it. Each node times the ring for its own devices. */
 import type { Clock } from '../../../../platform/clock.ts'
 import { type Alarm, revisionId } from '../../../../state/alarms/alarm.ts'
 import type { AlarmAges } from '../alarm-ages.ts'
@@ -9,26 +9,27 @@ const ringMs = {
   /** A browser that has just connected first loads its alarms, and pagers wait for the rest of a site's queue. */
   late: 15_000,
 } as const
-const lateAfterMs = 2000
+/** A receipt from another node takes up to 3 s. */
+const lateAfterMs = 5000
 
 export const hearingTimer = (alarm: Pick<Alarm, 'id' | 'revision'>): string => `${revisionId(alarm)} heard`
 
-/** Infinity: nobody could hear it yet. */
+/** Infinity: no device has confirmed it yet. */
 export function remainingRingMs(ages: AlarmAges, alarm: Alarm): number {
   const timer = hearingTimer(alarm)
   return ages.has(timer) ? ages.remainingMs(timer, ringMs.late) : Infinity
 }
 
-/** @param isAudible whether a person whom the alarm rings now is reachable */
+/** @param isReceived whether a device that can sound has confirmed the alarm */
 export function hasBeenHeard(
   { ages, clock }: { ages: AlarmAges; clock: Pick<Clock, 'now'> },
   alarm: Alarm,
-  isAudible: () => boolean,
+  isReceived: () => boolean,
 ): boolean {
   if (alarm.fault?.isOver) return true
   const remainingMs = remainingRingMs(ages, alarm)
   if (remainingMs < Infinity) return remainingMs === 0
   const isLate = clock.now() - (alarm.reportedAt ?? alarm.at) > lateAfterMs
-  if (isAudible()) ages.beginDeadline(hearingTimer(alarm), isLate ? ringMs.late : ringMs.atOnce)
+  if (isReceived()) ages.beginDeadline(hearingTimer(alarm), isLate ? ringMs.late : ringMs.atOnce)
   return false
 }

@@ -45,7 +45,11 @@ export function told(
       typing.heard(edge.id, kind, payload)
   } else {
     const message = presenceMessageSchema.safeParse(payload).data
-    if (message !== undefined)
-      presence.heard(edge.id, { ...message, people: message.people.filter(({ id }) => follower.knows(id)) })
+    if (message === undefined) return
+    presence.heard(edge.id, {
+      ...message,
+      people: message.people.filter(({ id }) => follower.knows(id)),
+      receipts: message.receipts?.filter(([, personId]) => follower.knows(personId)),
+    })
   }
 }
