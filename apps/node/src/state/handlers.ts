@@ -1,6 +1,6 @@
+import { alarmExpiryHandlers } from './apply/alarm-expiry.ts'
 import { alarmPolicyHandlers } from './apply/alarm-policy.ts'
 import { alarmTimelineHandlers } from './apply/alarm-timeline.ts'
-import { alarmHandlers } from './apply/alarms.ts'
 import { alertHandlers } from './apply/alerts.ts'
 import { auditHandlers } from './apply/audit.ts'
 import { auditForwardingHandlers } from './apply/audit-forwarding.ts'
@@ -35,6 +35,7 @@ import { preferenceHandlers } from './apply/preferences.ts'
 import { profileHandlers } from './apply/profiles.ts'
 import { referenceHandlers } from './apply/references.ts'
 import { restartHandlers } from './apply/restart.ts'
+import { retentionHandlers } from './apply/retention.ts'
 import { rotationHandlers } from './apply/rotation.ts'
 import { settingsHandlers } from './apply/settings.ts'
 import { sharedAddressHandlers } from './apply/shared-address.ts'
@@ -71,7 +72,8 @@ const table = {
   ...dutyHistoryHandlers,
   ...profileHandlers,
   ...messageHandlers,
-  ...alarmHandlers,
+  ...alarmExpiryHandlers,
+  ...retentionHandlers,
   ...alarmTimelineHandlers,
   ...preferenceHandlers,
   ...fileHandlers,

@@ -22,7 +22,7 @@ import { performOnAlarm } from '../alarms/alarm-operations.ts'
 import { AlarmRows, alarmRowOf, removeAlarms } from '../alarms/alarm-rows.ts'
 import { AlarmRules } from '../alarms/alarm-rules.ts'
 import { alarmLimits, stateOf } from '../alarms/alarm-states.ts'
-import type { Applying, Handler, Handlers } from '../applying.ts'
+import type { Applying } from '../applying.ts'
 import { type Actor, systemActor } from '../commands.ts'
 import type { Participant } from '../conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
@@ -251,13 +251,20 @@ export function closeCompleteAlarms(applying: Applying, actor: Actor): void {
   for (const alarm of alarms.open()) alarms.rules.closeIfComplete(alarm, applying.at)
 }
 
-/** Removes the alarms whose last reports retention removes. Open ones expire first, which closes their escalations. */
-export function dropAlarms(applying: Applying, channel: ChannelRecord, floor: number): void {
+/**
+ * Removes the alarms whose last reports retention removes. Open ones expire first, which closes their escalations.
+ * @returns those that had not ended, as they were before
+ */
+export function dropAlarms(applying: Applying, channel: ChannelRecord, floor: number): Alarm[] {
   const kept = keepReported(applying, channel, floor)
-  const sql = `SELECT id FROM alarm WHERE channelNo = ? AND seq < ? AND (closeReason IS NULL OR state = 'cleared') ORDER BY seq`
-  const ids = applying.all<{ id: string }>(sql, channel.no, floor).map(({ id }) => id)
-  expire(applying, { ids: ids.filter((id) => !kept.includes(id)) }, systemActor)
+  const rows = new AlarmRows(applying)
+  const sql = `SELECT id FROM alarm WHERE channelNo = ? AND seq < ? AND (closeReason IS NULL OR state IN ('cleared', 'taken')) ORDER BY seq`
+  const all = applying.all<{ id: string }>(sql, channel.no, floor).map(({ id }) => id)
+  const ids = all.filter((id) => !kept.includes(id))
+  const dropped = ids.flatMap((id) => rows.get(id) ?? [])
+  expireAlarms(applying, ids, systemActor)
   removeAlarms(applying, channel.no, 0, floor)
+  return dropped
 }
 
 /** Lets the alarms that begin below the floor continue with their later reports. @returns their IDs */
@@ -286,15 +293,11 @@ function keepReported(applying: Applying, channel: ChannelRecord, floor: number)
   })
 }
 
-/** The proposer decides that alarms have expired, because their age is measured with its monotonic clock. */
-const expire: Handler<{ ids: string[] }> = (applying, { ids }, actor) => {
+/** @returns the number of alarms that have expired */
+export function expireAlarms(applying: Applying, ids: readonly string[], actor: Actor): number {
   const { rules } = new StoredAlarms(applying, actor)
   return ids.filter((id) => rules.close(id, 'expired', applying.at, null)).length
 }
-
-export const alarmHandlers = {
-  'alarm.expire': { apply: expire, by: 'node' },
-} satisfies Handlers
 
 /** An operation that was queued at a site counts from the time at which it was written. */
 export const timeOf = ({ at }: Applying, { writtenAt = at }: Operation): number => Math.min(writtenAt, at)

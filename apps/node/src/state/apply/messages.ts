@@ -6,22 +6,20 @@
 import { createHash } from 'node:crypto'
 import { editedData } from '@holdfast/api/contract/message-data'
 import { msg } from '@holdfast/api/contract/node-text'
-import { certainTime, keptFrom } from '../agreed-time.ts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { AuthorsBetween } from '../authors.ts'
 import type { Actor, ReceiptsCommand } from '../commands.ts'
 import { admit, isMember, type Participant } from '../conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import type { MovedReceipt } from '../effects.ts'
-import { retentionDaysOf } from '../facility-settings.ts'
 import { messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import { isProtectedNotice, liveMessage, type TargetRow, targetSql } from '../operations/target.ts'
 import { keptDataSql } from '../operations/thread-only-sql.ts'
-import { cancelAlarmOf, dropAlarms, reviseAlarm, withAlarm } from './alarms.ts'
+import { cancelAlarmOf, reviseAlarm, withAlarm } from './alarms.ts'
 import { append, type Stored, storedBefore } from './entries.ts'
 import { releaseFiles, useFiles } from './files.ts'
-import { followExpiry, followOriginal } from './references.ts'
+import { followOriginal } from './references.ts'
 
 /** Messages that one retention command removes, so that no batch stops the writer for long. */
 export const retentionRows = 2000
@@ -214,38 +212,6 @@ export function applyReceipts(applying: Applying, [, receipts]: ReceiptsCommand)
   if (moved.length > 0) applying.effects.push({ e: 'marks', marks: moved })
 }
 
-/** Removes entries below `floor` that retention keeps no longer, a bounded number at a time; says how many went. */
-const expire: Handler<{ id: string; floor: number }> = (applying, p, actor) => {
-  const channel = applying.directory.channels.get(p.id) ?? refuse('not-found', msg`There is no such channel.`)
-  const certain = certainTime(applying.directory)
-  const kept =
-    certain === null
-      ? channel.head + 1
-      : keptFrom(
-          { ...channel, retentionDays: retentionDaysOf(applying.directory, channel) },
-          certain,
-          (key) => applying.get<{ at: number }>(timeAtSql, key)?.at,
-        )
-  const floor = Math.min(p.floor, kept, channel.floor + retentionRows)
-  if (floor <= channel.floor) return 0
-  const range = [messageKey(channel.no, channel.floor), messageKey(channel.no, floor)] as const
-  const removed = floor - channel.floor
-  followExpiry(applying, range, () => {
-    releaseFiles(applying, ...range)
-    dropAlarms(applying, channel, floor)
-    applying.run('UPDATE channel SET floor = ? WHERE id = ?', floor, p.id)
-    applying.changed('channel', p.id)
-  })
-  applying.run('DELETE FROM message WHERE key >= ? AND key < ?', ...range)
-  applying.effects.push({ e: 'expired', channelNo: channel.no, floor })
-  applying.audit(actor, {
-    action: 'channel.expired',
-    target: p.id,
-    detail: { name: channel.name, below: floor, entries: removed },
-  })
-  return removed
-}
-
 /** The command behind `messages.pin`. */
 const pin: Handler<{ channel: string; seq: number; pinned: boolean }> = (applying, p, actor) => {
   const { channels, people } = applying.directory
@@ -297,7 +263,6 @@ const noteExport: Handler<{ channel: string; from: number | null; to: number | n
 export const messageHandlers = {
   'message.export': { apply: noteExport, by: 'person' },
   'message.pin': { apply: pin, by: 'person' },
-  'channel.expire': { apply: expire, by: 'node' },
 } satisfies Handlers
 
 const dataText = (data: object | undefined): string | null =>

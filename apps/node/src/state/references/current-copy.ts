@@ -112,6 +112,8 @@ export class CurrentCopy {
     const [shown, current] = [inEnglish(part), inEnglish(content)]
     const forms = [current, inEnglish(correctedQuote(current))]
     if (forms.some((form) => form === shown || isShortened(this.#copy.body, shown, form))) return part
+    // A duty notice never gets new text, so a stolen edge node cannot request a message through one.
+    if (!this.isEscalation) return original.revision === null ? part : withheldQuote
     if (!this.mayReceive(original.key)) return withheldQuote
     // Without a revision, an erasure has removed a file's name.
     return quoteOf(subject, original.revision === null ? content : correctedQuote(content))
@@ -162,9 +164,11 @@ export class CurrentCopy {
   #find(subject: string): Original | 'gone' | undefined {
     const { directory, at } = this.#applying
     const { data, writtenAt = at } = this.#copy
-    const channel = directory.channels.get(data.escalates?.channel ?? '')
-    if (channel === undefined) return undefined
     const row = this.#row(subject)
+    const channel = data.escalates
+      ? directory.channels.get(data.escalates.channel)
+      : row && directory.channelsByNo.get(channelNoOf(row.key))
+    if (channel === undefined) return undefined
     if (row !== undefined)
       return row.body === '' || channelNoOf(row.key) !== channel.no || seqOf(row.key) < channel.floor
         ? 'gone'

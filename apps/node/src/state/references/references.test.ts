@@ -13,6 +13,22 @@ import { fitted, partsOf, quoteOf } from './text-parts.ts'
 
 const note = 'Unacknowledged alarm from Panel in #ward (escalation step 1).'
 
+test.each([
+  ['remove', 'This message was deleted.'],
+  ['expire', 'This message was deleted.'],
+  ['edit', 'This message was changed.'],
+] as const)("a duty notice loses a fault's text with its message: %s", (change, replacement) => {
+  const w = ward()
+  const fault = w.send('secret text')
+  const quote = quoteOf(`${fault.ref.from} ${fault.ref.id}`, 'secret text')
+  const { body, nodeText } = bodyFields(joinTexts(['Taken:', quote]))
+  const notice = w.post({ ...operationOf({ t: 'send', id: 'notice', body }, 2, cara), data: { nodeText } })
+  expect(w.body(notice)).toBe('Taken: secret text')
+  if (change === 'edit') w.edit(fault, 'another text')
+  else w[change](fault)
+  expect(w.body(notice)).toBe(`Taken: ${replacement}`)
+})
+
 describe.each([
   ['with ID and values', { isPlain: false }],
   ['with only its English text', { isPlain: true }],
@@ -29,7 +45,7 @@ describe.each([
     expect(
       w.machine.db.prepare('SELECT kind, target FROM message WHERE key >> 32 = 2 ORDER BY key DESC').get(),
     ).toEqual({ kind: 2, target: copy.seq })
-    expect(w.machine.db.prepare('SELECT * FROM reference').all()).toEqual([])
+    expect(w.machine.db.prepare('SELECT * FROM reference WHERE key >> 32 = 2').all()).toEqual([])
     expect(sequenceFault(w.machine.db)).toBeNull()
   })
 

@@ -61,6 +61,15 @@ const peopleCases: Case[] = [
     steps: [...taken('Sump pump tripped'), ring('a', wait, 'Sump pump', { forS: 30 })],
   },
   {
+    ...{ id: 'duty_shift', title: 'the night shift is told of a taken fault, and rung for the others' },
+    ...{ ...onDuty, rules: tripping },
+    steps: [
+      ...[...taken('Chiller 1 tripped'), ring('a', syslog('Chiller 2 tripped', 3), 'Chiller 2')],
+      ring('b', { t: 'takeDuty', by: 'b' }, ['taken and still active', 'Chiller 1']),
+      ...[acknowledge('b'), ring('b', syslog('Chiller 3 tripped', 3), 'Chiller 3')],
+    ],
+  },
+  {
     ...{ id: 'duty_offline', title: "the holder's phone is out of Wi-Fi", ...onDuty, only },
     steps: [
       ...[...taken('Steriliser 2 cycle aborted'), quiet({ t: 'disconnect', by: 'a' }, { forS: 1 })],

@@ -165,7 +165,7 @@ const dutyCases: Case[] = [
       ...[
         ring('a', { t: 'stopBeats' }, missing, { forS: 16 }),
         acknowledge(),
-        quiet({ t: 'takeDuty', by: 'b' }),
+        ring('b', { t: 'takeDuty', by: 'b' }, ['still active', missing]),
       ],
       ring('b', wait, missing, { forS: 15 }),
     ],

@@ -53,9 +53,14 @@ export function advanceSteps(
   return due
 }
 
+/** Its source can say when it is over, and has not. */
+const isUnansweredFault = ({ alarmKey, fault, taken, clearedAt }: Alarm): boolean =>
+  alarmKey !== null && !fault?.event && !fault?.summary && taken === null && clearedAt === null
+
 /** The time until an alarm expires. It counts from the current revision, so that new content never expires before it has rung. */
 export function expiresInMs(alarm: Alarm, steps: Steps, ages: AlarmAges): number {
   if (ringsOnce(alarm)) return clearedExpiryMs - ages.ageMs(revisionId(alarm))
+  if (isUnansweredFault(alarm)) return Infinity
   const laterMs = alarm.escalates === null ? steps.slice(1).reduce((sum, { afterMs }) => sum + afterMs, 0) : 0
   return alarm.ack.withinMs + laterMs + expiryMs - ages.ageMs(revisionId(alarm))
 }

@@ -153,10 +153,17 @@ const isSilenced = ([{ routing }]) => routing.silencedUntil !== null
 const isHeard = ([{ routing }]) => routing.isHeard === true
 const step = (afterMs) => ({ afterMs, people: [], channels: [target] })
 
+test('an active fault with a key does not expire', async () => {
+  const { send, after, around } = await runtime()
+  send(10 * second)
+  await after(second)
+  expect(await around(24 * hour + 9 * second, count)).toEqual([1, 1])
+})
+
 test('steps, the alert and the expiry follow their delays, whatever the wall clock does', async () => {
   const { clock, setPolicy, send, after, around, unanswered } = await runtime()
   setPolicy({ steps: [step(0), step(7 * second)] })
-  send(10 * second)
+  send(10 * second, { alarmKey: undefined })
   await after(second)
   clock.set(hour)
   expect(await around(9 * second, count)).toEqual([1, 2])

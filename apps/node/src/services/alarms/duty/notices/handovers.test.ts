@@ -41,6 +41,7 @@ function facility() {
   const options = {
     ...{ directory, db, clock, remoteCore: null, conversations: { send } },
     roster: new Roster({ directory, db, clock, remoteCore: null }),
+    liveAlarms: { overlay: { alarms: new Map() } },
     standing: { leads: () => true, readOnly: () => null, notReady: () => null },
     proposer: { propose: async (name, actor, payload) => control(name, payload, actor) },
   }

@@ -1,7 +1,7 @@
 /** Compares the holders of each duty role with the recorded ones, tells the people concerned, and renews the record. See DESIGN.md. */
 
 import { isDeepStrictEqual } from 'node:util'
-import type { NodeText } from '@holdfast/api/contract/node-text'
+import { joinTexts } from '@holdfast/api/contract/node-text'
 import type { Listeners } from '../../../../data/changes.ts'
 import type { NodeValues } from '../../../../data/node-values.ts'
 import type { Part } from '../../../../data/part.ts'
@@ -13,6 +13,8 @@ import type { PersonRecord } from '../../../../state/directory.ts'
 import { isDutyOperation } from '../../../../state/duty/admit.ts'
 import { type DutyRecord, recordedRoleIds } from '../../../../state/duty/record.ts'
 import type { DutyRole } from '../../../../state/duty/roles.ts'
+import { coreSupports } from '../../../../state/feature-gates.ts'
+import { fitted } from '../../../../state/references/text-parts.ts'
 import { settingUpdatedAt } from '../../../../state/settings/settings.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
 import { historyRetentionJob } from '../history/history-retention.ts'
@@ -20,8 +22,9 @@ import { nextRecord } from '../history/next-record.ts'
 import { upcomingShifts } from '../history/spans.ts'
 import type { Roster } from '../roster.ts'
 import type { Period } from '../schedule.ts'
-import { handoverId, NoticeSender, type NoticeSenderOptions } from './notice-sender.ts'
-import { offDutyText, onDutyText, removedText, replannedText } from './notice-text.ts'
+import { handoverId, type Notice, NoticeSender, type NoticeSenderOptions } from './notice-sender.ts'
+import { faultsText, offDutyText, onDutyText, removedText, replannedText } from './notice-text.ts'
+import { type OpenFaultsOptions, openFaults } from './open-faults.ts'
 import { shiftChanges } from './shift-changes.ts'
 
 const handoverLimits = {
@@ -39,7 +42,7 @@ const handoverLimits = {
 /** In node.db at a site: by role, the holders that it last saw during this outage. */
 const siteRecordKey = 'duty-holders'
 
-export interface HandoversOptions extends NoticeSenderOptions {
+export interface HandoversOptions extends NoticeSenderOptions, OpenFaultsOptions {
   roster: Roster
   clock: Pick<Clock, 'now' | 'monotonic'>
   standing: Pick<Standing, 'leads' | 'isCatchingUp' | 'readOnly' | 'notReady'>
@@ -132,7 +135,7 @@ export class Handovers implements Part {
     const store = (change: ReturnType<typeof nextRecord> | { ended: []; current: null }) =>
       proposer.propose('duty.record', systemActor, { role: id, version, ...change })
     if (role === undefined) {
-      await this.#tell(id, record?.people ?? [], [], () => removedText(record?.name ?? ''))
+      await this.#tell(id, record?.people ?? [], [], () => ({ text: removedText(record?.name ?? '') }))
       await store({ ended: [], current: null })
       this.#told.delete(id)
       return void this.#planned.delete(id)
@@ -178,11 +181,16 @@ export class Handovers implements Part {
   async #tellHandover(role: DutyRole, periods: [Period, ...Period[]], previous: readonly string[]) {
     const holders = periods[0].people
     const people = (ids: readonly string[]) => ids.flatMap((id) => this.#o.directory.people.get(id) ?? [])
-    await this.#tell(role.id, previous, holders, ({ id }) => {
-      const [shift] = upcomingShifts(periods, id)
-      return holders.includes(id)
-        ? onDutyText(role, shift?.until ?? null, people(previous.filter((each) => !holders.includes(each))))
-        : offDutyText(role, people(holders), shift?.from)
+    await this.#tell(role.id, previous, holders, (person) => {
+      const [shift] = upcomingShifts(periods, person.id)
+      if (!holders.includes(person.id)) return { text: offDutyText(role, people(holders), shift?.from) }
+      const relieved = people(previous.filter((each) => !holders.includes(each)))
+      const text = onDutyText(role, shift?.until ?? null, relieved)
+      // A node of the previous release would not delete the quotes together with their messages.
+      const faults = coreSupports(this.#o.directory, 'faultOwners') ? openFaults(this.#o, role, person) : []
+      if (faults.length === 0) return { text }
+      // Only an urgent message sounds in a muted conversation.
+      return { text: fitted(joinTexts([text, faultsText(faults)], '\n\n')), priority: 'urgent' }
     })
   }
 
@@ -191,7 +199,7 @@ export class Handovers implements Part {
     roleId: string,
     previous: readonly string[],
     holders: readonly string[],
-    textFor: (person: PersonRecord) => NodeText,
+    noticeFor: (person: PersonRecord) => Notice,
   ): Promise<void> {
     const { people, peopleByNo } = this.#o.directory
     const told = this.#told
@@ -208,7 +216,7 @@ export class Handovers implements Part {
         const { number = 0, isOnDuty: wasOnDuty = previous.includes(person.id) } = last.get(person.no) ?? {}
         if (isOnDuty === wasOnDuty || !this.#serves(person)) return
         const id = handoverId(roleId, person.no, { number: number + 1, isOnDuty })
-        await this.#sender.send(person, id, textFor(person))
+        await this.#sender.send(person, id, noticeFor(person))
       }),
     )
     told.set(roleId, holders)
@@ -229,7 +237,7 @@ export class Handovers implements Part {
         const person = this.#o.directory.people.get(personId)
         if (person?.status !== 'active') return
         const id = `replanned-${role.id}-${person.no}-${Math.floor(before?.at ?? 0)}-plan`
-        await this.#sender.send(person, id, replannedText(role, changes))
+        await this.#sender.send(person, id, { text: replannedText(role, changes) })
       }),
     )
     this.#planned.set(role.id, { at: Math.max(now, (before?.at ?? 0) + 1), periods })

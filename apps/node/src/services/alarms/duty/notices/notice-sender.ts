@@ -1,4 +1,5 @@
 /** Sends duty notices as direct messages from the program "Holdfast alarms", and finds each person's last one. */
+import type { Priority } from '@holdfast/api/contract/names'
 import { bodyFields, type NodeText } from '@holdfast/api/contract/node-text'
 import { allowed } from '@holdfast/api/contract/policy'
 import { prepared } from '@holdfast/db'
@@ -17,6 +18,11 @@ export interface NoticeSenderOptions {
   proposer: Pick<Proposer, 'propose'>
   conversations: Pick<Conversations, 'send'>
   remoteCore: Pick<RemoteCore, 'pending' | 'state'> | null
+}
+
+export interface Notice {
+  text: NodeText
+  priority?: Priority
 }
 
 export interface HandoverNotice {
@@ -69,7 +75,7 @@ export class NoticeSender {
   }
 
   /** Resolves when the notice is stored, or queued at this site. A suspended person reads it after their return. */
-  async send(person: PersonRecord, id: string, text: NodeText): Promise<void> {
+  async send(person: PersonRecord, id: string, { text, priority }: Notice): Promise<void> {
     const { directory, conversations } = this.#o
     const { program } = this
     if (program === undefined || person.status === 'erased' || !allowed('frame.sync', person.role)) return
@@ -80,7 +86,7 @@ export class NoticeSender {
     await new Promise<void>((resolve, reject) =>
       conversations.send(
         { ...by, ownRead: new Map(), closed: false },
-        { channel, id, ...bodyFields(text) },
+        { channel, id, ...bodyFields(text), ...(priority && { priority }) },
         (error) => (error === null ? resolve() : reject(error)),
       ),
     )

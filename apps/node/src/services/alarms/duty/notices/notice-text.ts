@@ -11,8 +11,9 @@ import { wallClockMs } from '@holdfast/api/contract/time-zone'
 import type { PersonRecord } from '../../../../state/directory.ts'
 import type { DutyRole } from '../../../../state/duty/roles.ts'
 import type { Span } from '../history/spans.ts'
+import type { OpenFault } from './open-faults.ts'
 
-const textLimits = { names: 5, changes: 5 } as const
+const textLimits = { names: 5, changes: 5, faults: 10 } as const
 
 type Role = Pick<DutyRole, 'name' | 'timeZone'>
 type Person = Pick<PersonRecord, 'id' | 'displayName'>
@@ -43,6 +44,20 @@ export function onDutyText(role: Role, until: number | null, relieved: readonly 
   ]
   if (relieved.length > 0) lines.push(msg`You relieve ${listOf(relieved)}.`)
   return joinTexts(lines, '\n')
+}
+
+/** Follows `onDutyText`. */
+export function faultsText(faults: readonly OpenFault[]): NodeText {
+  const lines = faults
+    .slice(0, textLimits.faults)
+    .map(
+      ({ sender, taker, quote }) => msg`${personValue(sender)}, taken by ${personValue(taker)}: ${quote()}`,
+    )
+  const heading =
+    faults.length > lines.length
+      ? msg`${faults.length} faults are taken and still active. The page Alarms lists them all. These come first:`
+      : msg`These faults are taken and still active:`
+  return joinTexts([heading, ...lines], '\n• ')
 }
 
 export function offDutyText(role: Role, holders: readonly Person[], nextShift: number | undefined): NodeText {
