@@ -135,7 +135,7 @@ export function coreParts(
     files,
     fileCopies,
     intake,
-    new EquipmentService(shared, intake.inputs),
+    new EquipmentService(shared, intake),
     heartbeatAlarms,
     new Downtime(shared),
     new AlertsService({ ...shared, edges: edges.registry, faults: intake.faults, isReachable }),

@@ -186,7 +186,7 @@ export async function edge(
     shared.unstored,
     pagerFeed,
     ...(alarms?.parts ?? []),
-    alarms !== null && new EquipmentService(shared, alarms.intake.inputs),
+    alarms !== null && new EquipmentService(shared, alarms.intake),
     heartbeatAlarms,
     fileListPart(core),
     site !== null && site,

@@ -22,6 +22,9 @@ import type { DeviceRule } from './tokens.ts'
 export const sourceQuery = z.object({ source: reference })
 export type SourceQuery = z.infer<typeof sourceQuery>
 
+export const reviewQuery = sourceQuery.partial()
+export type ReviewQuery = z.infer<typeof reviewQuery>
+
 /** A field that is present replaces the stored one. */
 export const sourceChange = sourceSettings.partial().extend({
   source: reference,
@@ -123,4 +126,8 @@ export interface EquipmentApi {
   inputs(query: SourceQuery, caller: Caller): Promise<InputsView>
   /** Saves nothing. */
   preview(change: SourceChange, caller: Caller): Promise<PreviewView>
+  wordings(query: SourceQuery, caller: Caller): Promise<{ wordings: WordingView[] }>
+  setWordings(change: WordingChange, caller: Caller): Promise<{ confirmed: number; withdrawn: number }>
+  /** Of 1 source, or of all. */
+  review(query: ReviewQuery, caller: Caller): Promise<ReviewView>
 }

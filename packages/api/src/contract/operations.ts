@@ -94,6 +94,8 @@ export const faultSchema = z.object({
   wording: z.string().max(64).optional(),
   /** The alarm rings only if the fault is still active after this time. */
   delayMs: z.int().min(1000).max(limits.ackDeadlineMs).optional(),
+  /** A hash of the sender's own key, if a rule has given the fault another. */
+  senderKey: z.string().max(64).optional(),
   /** A rule would have quieted the report, if this wording had been confirmed for it. */
   newWording: z
     .object({ id: z.string().max(32), rule: z.string().max(32), text: z.string().max(400) })

@@ -392,6 +392,8 @@ export const answeredAtEdge: ReadonlySet<string> = new Set([
   'equipment.rules',
   'equipment.presets',
   'equipment.inputs',
+  'equipment.wordings',
+  'equipment.review',
   'profiles.list',
   'profiles.get',
   'messages.page',

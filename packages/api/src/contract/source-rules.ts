@@ -79,7 +79,7 @@ export const sourceRule = z
     ack: ackRequestSchema.optional(),
     /** The source repeats its report while the fault is active, so a repeat does not ring a taken alarm. */
     repeats: z.literal(true).optional(),
-    /** A changed text is a new reading of the same fault. It implies `repeats`. */
+    /** A text that differs only in its numbers is a new reading of the same fault. It implies `repeats`. */
     readings: z.literal(true).optional(),
     /** With `repeats` or `readings`: a report rings again this long after the acknowledgement. Default: `defaultRingAgainMs`. */
     ringAgainMs: z.int().min(1000).max(limits.ackDeadlineMs).optional(),
@@ -143,6 +143,14 @@ export const sourceSettings = z.object({
     .optional(),
 })
 export type SourceSettings = z.infer<typeof sourceSettings>
+
+export const isLogSource = ({
+  isLog,
+  alarmRule,
+}: {
+  isLog?: boolean | undefined
+  alarmRule: unknown
+}): boolean => isLog ?? alarmRule === null
 
 export interface PresetRule extends SourceRule {
   /** The format's own specification says so. The rule then identifies this input for every source, but makes none ring. */

@@ -1,4 +1,4 @@
-import { sourceChange, sourceQuery } from '../contract/equipment.ts'
+import { reviewQuery, sourceChange, sourceQuery, wordingChange } from '../contract/equipment.ts'
 import { procedure, router } from './trpc.ts'
 
 export const equipment = router({
@@ -16,4 +16,13 @@ export const equipment = router({
   preview: procedure
     .input(sourceChange)
     .mutation(({ ctx, input }) => ctx.services.equipment.preview(input, ctx.caller)),
+  wordings: procedure
+    .input(sourceQuery)
+    .query(({ ctx, input }) => ctx.services.equipment.wordings(input, ctx.caller)),
+  setWordings: procedure
+    .input(wordingChange)
+    .mutation(({ ctx, input }) => ctx.services.equipment.setWordings(input, ctx.caller)),
+  review: procedure
+    .input(reviewQuery)
+    .query(({ ctx, input }) => ctx.services.equipment.review(input, ctx.caller)),
 })

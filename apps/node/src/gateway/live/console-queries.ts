@@ -65,6 +65,7 @@ export const consoleQueries = {
       ]),
     ],
   },
+  'equipment.wordings': on('audit', 'wording'),
   'equipment.rules': on('audit', 'person', 'source'),
 
   'storedFiles.list': storedFiles,

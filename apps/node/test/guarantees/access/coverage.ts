@@ -44,6 +44,7 @@ export const actions: Coverage = {
     'duty.preview': 'dutyPreview',
     'equipment.inputs': 'equipmentInputs',
     'equipment.preview': 'equipmentPreview',
+    'equipment.review': 'equipmentReview',
     'frame.auth': 'previews',
     'frame.sync': 'sync',
     'frame.history': 'history',
@@ -84,7 +85,7 @@ export const actions: Coverage = {
       devices.mine devices.list devices.get devices.connections devices.setOfflineAlert devices.approve devices.revoke
       devices.update pagers.add pagers.mine pagers.test pagers.enableOfflineAlert pagers.remove`),
     'returns the rules that staff have written for a source, and presets': words(`
-      equipment.rules equipment.setRules equipment.presets`),
+      equipment.rules equipment.setRules equipment.presets equipment.wordings equipment.setWordings`),
     'audit events, alerts and logs have hashes and counts in place of texts, but the reason of a silence is audited':
       words(`
       audit.search audit.get audit.verify audit.verifyAgainst audit.export audit.exportEvents audit.checkpoint audit.takeCheckpoint

@@ -227,6 +227,9 @@ export class Facility {
     }
     await create('program', 'cases', { can: ['read', 'post'] })
     await create('device', deviceChannel, { can: ['post', 'device'], networks: ['127.0.0.0/8'] })
+    // The rule never accounts for a marker, so each input has a wording to review.
+    const rules = [{ when: { contains: ['secret'] }, do: 'ignore' as const }]
+    await this.core.owner.api.equipment.setRules.mutate({ source: programs.device, rules })
     await create('webhook', 'news', { can: ['read'], pushTo })
     this.addCredential(programs.webhook, 'receiver')
   }

@@ -357,6 +357,12 @@ export const probes = {
     read: (r) => call(r, 'equipment.preview', { source: programs.device, rules: [] }, 'mutation'),
     expects: (r) => deviceInputs(r, ['owner', 'security']),
   },
+  equipmentReview: {
+    uses: 'token',
+    read: (r) => call(r, 'equipment.review', {}),
+    // It shows 1 text for all inputs with the same wording.
+    expects: () => [],
+  },
   undelivered: {
     uses: 'token',
     read: async (r) =>

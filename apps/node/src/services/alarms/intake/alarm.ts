@@ -73,6 +73,8 @@ const requestSchema = z.object({
 })
 export type PostRequest = z.infer<typeof requestSchema>
 
+const keysSchema = z.object({ key: z.string(), alarmKey: z.string() })
+
 /** The result of the source's rules. */
 const termsSchema = z.object({
   ack: ackRequestSchema.optional(),
@@ -84,7 +86,9 @@ const termsSchema = z.object({
   isAlarmSource: z.boolean(),
   rule: matchedRule.optional(),
   /** Only of a device: its hashed keys, which an active alarm may have. */
-  former: z.object({ key: z.string(), alarmKey: z.string() }).optional(),
+  former: keysSchema.optional(),
+  /** Its keys with the envelope and timestamp in their name, which an active alarm may have. */
+  whole: keysSchema.optional(),
 })
 export type Terms = z.infer<typeof termsSchema>
 
@@ -181,16 +185,18 @@ export function spooledOf(
 ): SpooledAlarm {
   const { text, to = [], device = '', id, files, topic, occurrence, formerName } = alarm
   const { address, protocol, request } = context
-  const { action, key: name, ack, isAlarmSource } = decision
+  const { action, ack, isAlarmSource } = decision
+  const { name, scope, whole } = decision.key ?? {}
   const contents = files?.map(({ name, content }) => [
     name,
     createHash('sha256').update(content).digest('hex'),
   ])
   const ownName = stableName(protocol, device)
-  const { key, alarmKey } = faultKeys({
-    ...{ name, text, topic: keysSpanTopics && name !== undefined ? undefined : topic },
+  const place = {
+    ...{ text, topic: keysSpanTopics && name !== undefined ? undefined : topic },
     device: request ? undefined : [...new Set([address, ownName || address])].join(' '),
-  })
+  }
+  const { key, alarmKey } = faultKeys({ ...place, name, topic: scope ?? place.topic })
   const isEvent = name === undefined && decision.fault.ringAgainMs === undefined
   const isClear = action === 'clear'
   // An all-clear without a name would end every event of its device, unless a topic limits it.
@@ -225,6 +231,7 @@ export function spooledOf(
         content,
       },
       ...(!request && { former: formerKeys([protocol, address, ownName], text, formerName) }),
+      ...(whole && { whole: faultKeys({ ...place, name: whole }) }),
     },
   }
 }

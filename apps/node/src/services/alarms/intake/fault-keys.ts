@@ -2,12 +2,12 @@
  * The alarm key of a report: `NAME`, `TOPIC` and `DEVICE` on separate lines, as far as it has them. A silence of the name therefore
  * covers every device, and an all-clear only its own. Without a name, the text follows as the last line.
  */
-import { hash } from 'node:crypto'
 import { limits } from '@holdfast/api/contract/limits'
 import { subkeySeparator } from '../../../state/alarms/alarm.ts'
+import { fitted, keyLine, keyName } from '../rules/key-name.ts'
 
-/** Together they fit `limits.alarmKeyLength`. */
-const lengths = { name: 80, topic: 58, device: 60 } as const
+/** With the name, they fit `limits.alarmKeyLength`. */
+const lengths = { topic: 58, device: 60 } as const
 
 export interface FaultName {
   name: string | undefined
@@ -25,18 +25,13 @@ export interface Keys {
 
 export function faultKeys({ name, text, topic, device }: FaultName): Keys {
   if (device === undefined) {
-    const key = name === undefined ? line(text, lengths.name) : fitted(name, limits.alarmKeyLength)
+    const key = name === undefined ? keyName(text) : fitted(name, limits.alarmKeyLength)
     return { key, alarmKey: key }
   }
-  const scope = [...(topic === undefined ? [] : [line(topic, lengths.topic)]), line(device, lengths.device)]
-  const key = [...(name === undefined ? [] : [line(name, lengths.name)]), ...scope].join(subkeySeparator)
-  return { key, alarmKey: name === undefined ? key + subkeySeparator + line(text, lengths.name) : key }
+  const scope = [
+    ...(topic === undefined ? [] : [keyLine(topic, lengths.topic)]),
+    keyLine(device, lengths.device),
+  ]
+  const key = [...(name === undefined ? [] : [keyName(name)]), ...scope].join(subkeySeparator)
+  return { key, alarmKey: name === undefined ? key + subkeySeparator + keyName(text) : key }
 }
-
-const line = (text: string, length: number): string => fitted(text.replaceAll(/\s+/g, ' '), length)
-
-/** A hash replaces the end of a longer text. */
-const fitted = (text: string, length: number): string =>
-  text.length <= length
-    ? text
-    : `${text.slice(0, length - 12).toWellFormed()}…${hash('sha256', text, 'base64url').slice(0, 11)}`

@@ -100,6 +100,7 @@ export class TestFacility {
     db.exec(
       'CREATE TABLE message (key INTEGER PRIMARY KEY, sender, clientId, at, data, body, kind, revision, UNIQUE (sender, clientId))',
     )
+    db.exec('CREATE TABLE alarm (id, channelNo, seq, senderNo, alarmKey, fault)')
     const insert = db.prepare('INSERT OR IGNORE INTO message VALUES (?, 1, ?, ?, ?, ?, 0, NULL)')
     let applied = 0
     const catchUp = () => {
@@ -177,6 +178,7 @@ export class TestFacility {
       ...{ clock, logger, db, metrics, uploads, messages: { post } },
       budgets: new Budgets({ clock, logger, factorOf: () => 1 }),
       directory: {
+        wordings: { has: () => false },
         ...{ sessions, nodes: this.nodes, people: new Map([['p_1', this.program]]) },
         programs: () => [this.program],
         channelsOf: () => this.channels,

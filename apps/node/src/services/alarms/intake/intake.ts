@@ -26,6 +26,7 @@ import { type SpoolUpgradeOptions, upgradeSpool } from '../../../upgrade/spool.t
 import type { SessionUse } from '../../identity/auth/session-use.ts'
 import type { Budgets } from '../../messaging/budgets/budgets.ts'
 import { InputLog } from '../rules/input-log.ts'
+import { KnownFaults } from '../rules/known-faults.ts'
 import { Activity } from './activity.ts'
 import type { ProtocolName } from './alarm.ts'
 import { AlarmPoster, type AlarmPosterOptions } from './alarm-poster.ts'
@@ -38,6 +39,7 @@ import { restoredInputsCheck } from './restored-inputs.ts'
 import { Dispatcher } from './spool/dispatcher.ts'
 import { Spool } from './spool/spool.ts'
 import { SpoolAnnouncer, type SpoolAnnouncerOptions } from './spool/spool-announcer.ts'
+import { reportOfMessage } from './stored-report.ts'
 import { Submitter, type SubmitterOptions } from './submit.ts'
 import { UdpDrops } from './udp-drops.ts'
 
@@ -102,6 +104,7 @@ export class Intake implements Part {
   readonly spool: Spool
   readonly activity: Activity
   readonly inputs = new InputLog()
+  readonly known: KnownFaults
   readonly submitter: Submitter
   readonly faults: NodeFaults
   readonly #o: IntakeOptions
@@ -149,12 +152,14 @@ export class Intake implements Part {
     const poster = new AlarmPoster({ ...shared, journal: spool.journal })
     const hasToken = (id: string) => this.#hasToken(this.#devicePrograms().get(id))
     this.#dispatcher = new Dispatcher({ ...shared, spool, poster, hasToken })
+    this.known = new KnownFaults({ ...options, reportOf: reportOfMessage })
     this.submitter = new Submitter({
       ...shared,
       spool,
       poster,
       dispatcher: this.#dispatcher,
       inputs: this.inputs,
+      known: this.known,
     })
     this.faults = new NodeFaults({ ...shared, spool, submitter: this.submitter })
     this.#announcer = new SpoolAnnouncer({ ...options, spool, poster, hasToken })

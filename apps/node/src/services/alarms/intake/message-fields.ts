@@ -12,7 +12,7 @@ import { stateOf } from '../../../state/alarms/alarm-states.ts'
 import type { ChannelRecord, Directory } from '../../../state/directory.ts'
 import { matches } from '../../../state/duty/silences.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
-import { formerKeysInUse } from '../../../upgrade/alarm-keys.ts'
+import { type FormerKeys, formerKeysInUse } from '../../../upgrade/alarm-keys.ts'
 import type { Roster } from '../duty/roster.ts'
 import type { AlarmAges } from '../runtime/alarm-ages.ts'
 import { hearingTimer } from '../runtime/routing/hearing.ts'
@@ -39,12 +39,14 @@ export type AlarmFields = Pick<MessageData, 'ack' | 'alarmKey' | 'occurrence' | 
 
 type Channel = Pick<ChannelRecord, 'id' | 'no'>
 
-/** The alarm with the keys that it uses in a channel. They differ from its own while an active alarm has its hashed key. */
+/** The alarm with the keys that it uses in a channel. They differ from its own while an active alarm has a key of an earlier release. */
 export function inChannel<T extends SpooledAlarm>(context: FieldContext, alarm: T, channel: Channel): T {
-  const { former, alarmKey } = alarm.terms
-  if (former === undefined || alarmKey === undefined) return alarm
+  const { former, whole, alarmKey } = alarm.terms
+  if ((former ?? whole) === undefined || alarmKey === undefined) return alarm
   const origin = originOf(context, alarm, channel)
-  const keys = formerKeysInUse(context.liveAlarms.overlay, origin, former, alarm.kind === 'all-clear')
+  const inUse = (keys: FormerKeys | undefined) =>
+    keys && formerKeysInUse(context.liveAlarms.overlay, origin, keys, alarm.kind === 'all-clear')
+  const keys = inUse(whole) ?? inUse(former)
   return keys ? { ...alarm, key: keys.key, terms: { ...alarm.terms, alarmKey: keys.alarmKey } } : alarm
 }
 

@@ -111,6 +111,7 @@ test.each([false, true])('a repeat is dropped only while it would be counted (ed
   expect(await storedAfter(tripped, tripped)).toBe(1)
   facility.taken = 1
   expect(await storedAfter(tripped, tripped)).toBe(2)
+  facility.source.isLog = true
   expect(await storedAfter(running, tripped)).toBe(3)
   facility.source.rules = [{ when: {}, do: 'ring', repeats: true }]
   facility.taken = 3
@@ -127,12 +128,12 @@ test('rules ring and clear below warning, and every input is logged', async () =
   facility.source.rules = [
     rule('on battery', 'ring'),
     rule('on line power', 'clear'),
-    rule('tripped', 'ignore'),
+    rule('Pump 1 tripped', 'ignore'),
   ]
   const node = facility.start()
   const nut = (text: string) => `<29>Jan  2 19:10:00 nas-1 upsmon[811]: UPS rack ${text}`
   await syslog(node, nut('on battery'), nut('on line power'), tripped, running)
-  const alarmKey = `nas-1 upsmon: ups rack\n${address} nas-1`
+  const alarmKey = `UPS rack\nnas-1 upsmon\n${address} nas-1`
   expect(facility.log).toMatchObject([
     { alarmKey, priority: 'normal', ack: { withinMs: 300_000 } },
     { alarmKey, allClear: true },

@@ -15,6 +15,7 @@ import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
 import { sourceOf } from '../../../state/sources.ts'
 import { type Decision, decide, outcomeOf, type Source } from '../rules/decide.ts'
 import type { InputLog } from '../rules/input-log.ts'
+import type { KnownFaults, SourceFaults } from '../rules/known-faults.ts'
 import type { Report } from '../rules/report.ts'
 import { outageAfterMs } from '../runtime/unstored/spool-list.ts'
 import {
@@ -46,6 +47,7 @@ export interface SubmitterOptions extends FieldContext {
   dispatcher: Pick<Dispatcher, 'add' | 'flush'>
   spool: Pick<Spool, 'laneFor'>
   inputs: Pick<InputLog, 'add'>
+  known: Pick<KnownFaults, 'of'>
   drops: Pick<Drops, 'add'>
   /** Only on a cluster member. */
   hasAbsentMember?: () => boolean
@@ -92,8 +94,9 @@ export class Submitter {
       drops.add(context, 'empty', 'the alarm has no text')
       return false
     }
-    const channels = poster.channelsOf({ program, to: [...(alarm.to ?? [])] })
-    const { decision, source } = this.#decide(alarm, context, channels)
+    const addressed = poster.channelsOf({ program, to: [...(alarm.to ?? [])] })
+    const { decision, source, chosen } = this.#decide(alarm, program, context, addressed)
+    const channels = chosen ?? addressed
     const lane = laneOf({ ...context, device: shortName(alarm.device ?? ''), kind: 'fault' })
     const previous = this.#latest.get(lane)
     this.#latest.delete(lane)
@@ -102,7 +105,8 @@ export class Submitter {
         drops.add(context, 'severity', 'it is below warning, and no rule matches it')
       return true
     }
-    const spooled = spooledOf(alarm, decision, context, source.keysSpanTopics)
+    const to = chosen?.flatMap(({ name }) => name ?? []) ?? alarm.to ?? []
+    const spooled = spooledOf({ ...alarm, to }, decision, context, source.keysSpanTopics)
     this.#latest.set(lane, spooled.fingerprint)
     const isRepeat = previous === spooled.fingerprint && this.#mayDrop(spooled, channels)
     const { files, awaitsConfirmation } = alarm
@@ -135,16 +139,25 @@ export class Submitter {
     const caller = 'personId' in by ? by : callerOf({ program: by, address: '' })
     const program = directory.people.get(caller.personId)
     if (program === undefined) throw new HoldfastError('session-ended', 'This program no longer exists.')
-    const channel = directory.findChannel(reference)
-    const request = { ...fields, channel: channel?.id ?? reference }
-    const context = { address: caller.remote, protocol, programId: program.id, at: clock.now(), request }
+    const named = directory.findChannel(reference)
+    const arrival = { address: caller.remote, protocol, programId: program.id, at: clock.now() }
     const whole = decoded ?? (details ? `${report.text}\n${details}` : report.text)
-    const isMember = channel?.members.has(program.no) === true
-    const { decision } = this.#decide({ ...report, text: whole }, context, isMember ? [channel] : [])
+    const isMember = named?.members.has(program.no) === true
+    const { decision, chosen } = this.#decide(
+      { ...report, text: whole },
+      program,
+      arrival,
+      isMember ? [named] : [],
+    )
+    // A reply and uploaded files belong to the channel that the request names.
+    const isMovable = isMember && (fields.reply ?? fields.files) === undefined
+    const channel = (isMovable && chosen?.at(-1)) || named
+    const request = { ...fields, channel: channel?.id ?? reference }
+    const context = { ...arrival, request }
     decision.isAlarmSource ||= asksToClear === true || protocol === 'node'
     if (decision.action === 'ignore' && isMember)
       return {
-        channel: channel.id,
+        channel: named.id,
         seq: 0,
         id: fields.id ?? defaultId ?? newId('m'),
         at: context.at,
@@ -201,18 +214,37 @@ export class Submitter {
     return channels.every((channel) => changesNothing(this.#o, alarm, channel))
   }
 
+  /** @returns as `chosen`, the channels that the rules select instead of those that the sender has addressed */
   #decide(
     report: Report,
-    context: Context,
-    channels: readonly ChannelRecord[],
-  ): { decision: Decision; source: Source } {
-    const { directory, inputs } = this.#o
-    const { programId, protocol, address, at } = context
-    const source = protocol === 'node' ? withoutRules : sourceOf(directory, programId)
-    const decision = decide(source, report)
-    const heads = channels.map(({ id, head }) => ({ id, head }))
-    if (protocol !== 'node')
-      inputs.add(programId, { at, protocol, address, report, outcome: outcomeOf(decision), channels: heads })
-    return { decision, source }
+    program: PersonRecord,
+    { protocol, address, at }: Context,
+    addressed: readonly ChannelRecord[],
+  ): { decision: Decision; source: Source; chosen?: ChannelRecord[] | undefined } {
+    const { directory, inputs, poster } = this.#o
+    if (protocol === 'node') return { decision: decide(withoutRules, report), source: withoutRules }
+    const [source, known] = [sourceOf(directory, program.id), this.#o.known.of(program)]
+    const decision = decide(source, report, known)
+    const ids = routeOf(source, decision, known)
+    // An alarm whose channel has been archived or removed still rings in the others.
+    const routed = ids.length === 0 ? [] : poster.channelsOf({ program, to: [] })
+    const found = ids.flatMap((id) => routed.find((channel) => channel.id === id) ?? [])
+    const chosen = found.length > 0 ? found : undefined
+    const channels = (chosen ?? addressed).map(({ id, head }) => ({ id, head }))
+    if (decision.action === 'ring')
+      known.onRing(
+        decision,
+        report.text.slice(report.envelopeLength),
+        channels.map(({ id }) => id),
+      )
+    inputs.add(program.id, { at, protocol, address, report, outcome: outcomeOf(decision), channels })
+    return { decision, source, chosen }
   }
+}
+
+/** The IDs of the channels that the rules select. Where rules choose channels, an all-clear follows its fault. */
+function routeOf({ rules }: Source, { action, key, channel }: Decision, known: SourceFaults): string[] {
+  if (channel !== undefined) return [channel]
+  const follows = action === 'clear' && key !== undefined && rules.some((rule) => rule.channel !== undefined)
+  return follows ? known.channelsOf(key.name) : []
 }

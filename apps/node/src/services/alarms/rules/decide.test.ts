@@ -22,19 +22,26 @@ const pending = { fields: { format: 'uptime-kuma', status: 'pending' } }
 // biome-ignore format: a table
 test.for<[string, Partial<Source>, Partial<Report>, string]>([
   ['without rules, a report is posted', {}, {}, 'post default'],
-  ['below warning, it is ignored', { alarmRule }, { severity: 'low' }, 'ignore default'],
+  ['a source that rings also rings below warning', { alarmRule }, { severity: 'low' }, 'ring alarm-rule'],
+  ['a log ignores it', { alarmRule, isLog: true }, { severity: 'low' }, 'ignore default'],
+  ['so does a source without an alarm rule', {}, { severity: 'low' }, 'ignore default'],
+  ['unless staff say that it is no log', { isLog: false }, { severity: 'low' }, 'post default'],
+  ['a log rings what it cannot read', { alarmRule, isLog: true }, { severity: 'low', isUnreadable: true }, 'ring alarm-rule'],
+  ['no rule quiets that', { alarmRule, rules: [{ when: {}, do: 'post' }] }, { isUnreadable: true }, 'ring alarm-rule'],
+  ['a rule has a highest severity', { alarmRule, rules: [{ when: { maxSeverity: 'normal' }, do: 'ignore' }] }, { priority: 'high' }, 'ring alarm-rule'],
+  ['an all-clear without its key is only posted', { rules: [{ when: {}, do: 'clear', key: '{point}' }] }, {}, 'post source 1'],
   ['a rule can make it ring', { rules: [rule('smoke', 'ring')] }, { severity: 'low' }, 'ring source 1'],
-  ['the first match wins', { rules: [rule('fire', 'ring'), rule('hall 2', 'post'), rule('smoke', 'ring')] }, {}, 'post source 2'],
+  ['the first match wins', { rules: [rule('fire', 'ring'), rule('smoke in hall', 'post'), rule('smoke', 'ring')] }, {}, 'post source 2'],
   ['part of a word is no match', { rules: [rule('ok', 'clear')], alarmRule }, {}, 'ring alarm-rule'],
   ['another script matches in any case', { rules: [rule('пожар', 'ring')] }, { text: 'ПОЖАР: цех 2' }, 'ring source 1'],
   ['every phrase must match', { rules: [{ when: { contains: ['smoke', 'test'] }, do: 'ignore' }] }, {}, 'post default'],
   ['a rule has a least severity', { rules: [{ when: { minSeverity: 'high' }, do: 'ring' }] }, {}, 'post default'],
-  ['own rules precede presets', { rules: [rule('link', 'ignore')], presets: ['link-traps'] }, linkDown, 'ignore source 1'],
+  ['own rules precede presets', { rules: [rule('link down', 'ignore')], presets: ['link-traps'] }, linkDown, 'ignore source 1'],
   ['a preset rings', { presets: ['of-a-later-release', 'link-traps'] }, linkDown, 'ring preset 1'],
   ["a format's rule alone does not", {}, linkDown, 'post default'],
   ["a format's rule precedes the request", {}, { ...pending, ack: within(1) }, 'post preset 1'],
   ["an own rule precedes the format's", { rules: [rule('smoke', 'ring')] }, pending, 'ring source 1'],
-  ['an own rule precedes the request', { rules: [rule('smoke', 'post')] }, { ack: within(1) }, 'post source 1'],
+  ['an own rule precedes the request', { rules: [rule('smoke in hall', 'post')] }, { ack: within(1) }, 'post source 1'],
   ['the request precedes the alarm rule', { alarmRule }, { ack: within(1) }, 'ring sender'],
   ['the alarm rule has a least priority', { alarmRule: { ...alarmRule, minPriority: 'high' } }, {}, 'post default'],
   ["no rule rings a sender's all-clear", { rules: [rule('smoke', 'ring')] }, { isClear: true }, 'clear sender'],
@@ -58,14 +65,14 @@ test("an alarm keeps the sender's priority unless a rule gives another, and a po
   expect(priority({ alarmRule: { ...alarmRule, keepsPriority: true } })).toBe('high')
   expect(priority({ rules: [rule('smoke', 'ring')], alarmRule })).toBe('high')
   expect(priority({ rules: [rule('smoke', 'ring', { priority: 'normal' })] })).toBe('normal')
-  expect(decided({ rules: [rule('smoke', 'post')] }, { priority: 'urgent' }).priority).toBe('high')
+  expect(decided({ rules: [rule('smoke in hall', 'post')] }, { priority: 'urgent' }).priority).toBe('high')
 })
 
 test("a rule's key replaces the sender's, also in its all-clear", () => {
   const rules = [rule('smoke in', 'ring', { key: 'smoke {after}' })]
-  expect(decided({ rules }, { key: 'panel' }).key).toBe('smoke hall 2')
-  expect(decided({ rules }, { key: 'panel', isClear: true }).key).toBe('smoke hall 2')
-  expect(decided({ rules: [rule('link', 'ring')] }, linkDown).key).toBe('link 7')
+  expect(decided({ rules }, { key: 'panel' }).key?.name).toBe('smoke hall 2')
+  expect(decided({ rules }, { key: 'panel', isClear: true }).key?.name).toBe('smoke hall 2')
+  expect(decided({ rules: [rule('link', 'ring')] }, linkDown).key?.name).toBe('link 7')
   // A parameter named `key` may be a credential.
   expect(outcomeOf(decided({}, { key: 'secret' })).key).toBeNull()
 })
@@ -74,11 +81,15 @@ test("a format's options apply only to the fault that its own key names", () => 
   const members: Report['members'] = [['a', '1']]
   const report = { key: 'group', fields: { format: 'alertmanager' }, members }
   expect(decided({ alarmRule }, report).fault).toEqual({
+    severity: 1,
     readings: true,
     ringAgainMs: defaultRingAgainMs,
     members,
   })
-  expect(decided({ rules: [rule('smoke', 'ring', { key: 'smoke' })] }, report).fault).toEqual({})
+  expect(decided({ rules: [rule('smoke', 'ring', { key: 'smoke' })] }, report).fault).toEqual({
+    severity: 1,
+    senderKey: expect.any(String),
+  })
 })
 
 test('the most rules with hostile phrases leave 32 KB to the last one', () => {

@@ -1,97 +1,125 @@
 /**
  * Decides what a report does. The first rule that matches wins:
  *
- * 1. the source's own rules, then those of its presets;
- * 2. the rules that hold for every source, because they are a format's specification;
- * 3. the sender's request for acknowledgement, then the source's alarm rule;
- * 4. otherwise the report is only posted, or ignored if it is below warning.
+ * 1. the source's own rules, apart from those that would quiet a text without accounting for it (wordings.ts);
+ * 2. the rules of its presets;
+ * 3. the rules that hold for every source, because they are a format's specification;
+ * 4. the sender's request for acknowledgement;
+ * 5. for a log, the rule that ignores syslog below warning;
+ * 6. the source's alarm rule. Otherwise the report is only posted.
  *
  * A rule that rings never applies to an all-clear, but lends it its key.
  */
 import { type AckRequest, defaultRingAgainMs } from '@holdfast/api/contract/alarm-state'
 import type { InputOutcome } from '@holdfast/api/contract/equipment'
+import { isSameKey } from '@holdfast/api/contract/key-case'
 import type { Priority } from '@holdfast/api/contract/names'
 import type { FaultData } from '@holdfast/api/contract/operations'
 import {
   defaultDeadlineMs,
+  isLogSource,
   type MatchedRule,
+  type PresetRule,
   type RuleAction,
-  type SourceRule,
-  type SourceSettings,
   severities,
 } from '@holdfast/api/contract/source-rules'
-import type { DeviceRule } from '@holdfast/api/contract/tokens'
-import { Matcher } from './match.ts'
+import type { SourceRecord } from '../../../state/sources.ts'
+import { type FaultKey, Matcher } from './match.ts'
 import { presets } from './presets/presets.ts'
 import type { Report } from './report.ts'
+import {
+  type Knowledge,
+  newWordingOf,
+  noKnowledge,
+  quietsByWords,
+  senderKeyOf,
+  wordingHashOf,
+} from './wordings.ts'
 
-export interface Source extends SourceSettings {
-  alarmRule: DeviceRule | null
-}
+export type Source = Pick<SourceRecord, 'rules' | 'presets' | 'keysSpanTopics' | 'isLog' | 'alarmRule'>
 
-export interface Decision {
+export interface Decision extends Pick<InputOutcome, 'rule' | 'priority' | 'channel' | 'newWording'> {
   action: RuleAction
-  rule: MatchedRule
-  priority: Priority
   /** Undefined: the text identifies the fault. */
-  key: string | undefined
+  key: FaultKey | undefined
   /** Only if it rings. */
   ack?: AckRequest
-  fault: Pick<FaultData, 'ringAgainMs' | 'readings' | 'latching' | 'members' | 'resolved'>
+  fault: Omit<FaultData, 'event' | 'isOver' | 'content'>
   /** The source or this report is set up to ring, so people expect its all-clears. */
   isAlarmSource: boolean
 }
 
 interface Listed {
-  rule: SourceRule
+  rule: PresetRule
   origin: MatchedRule
 }
 
 const rulesOfPreset = new Map(
   presets.map(({ name, rules }) => [
     name,
-    rules.map((rule, index) => ({
-      rule,
-      origin: { origin: 'preset', preset: name, position: index + 1 } as const,
-    })),
+    rules.map(
+      (rule, index): Listed => ({
+        rule,
+        origin: { origin: 'preset', preset: name, position: index + 1 },
+      }),
+    ),
   ]),
 )
-const formatRules: Listed[] = [...rulesOfPreset.values()].flat().filter(({ rule }) => rule.always)
+const formatRules = [...rulesOfPreset.values()].flat().filter(({ rule }) => rule.always)
 
-export function decide(source: Source, report: Report): Decision {
+/** An edge node may not know a newer release's preset. */
+const presetRulesOf = (source: Source): Listed[] =>
+  source.presets.flatMap((name) => rulesOfPreset.get(name) ?? [])
+
+/** Whether a source is set up to ring without being asked to. */
+export const canRing = (source: Source): boolean =>
+  source.alarmRule !== null || source.presets.length > 0 || source.rules.some((rule) => rule.do === 'ring')
+
+export function decide(source: Source, report: Report, known: Knowledge = noKnowledge): Decision {
   const matcher = new Matcher(report)
   const firstOf = (rules: readonly Listed[]) => rules.find(({ rule }) => matcher.matches(rule))
-  const chosen = firstOf([
-    ...source.rules.map(
-      (rule, index): Listed => ({ rule, origin: { origin: 'source', position: index + 1 } }),
-    ),
-    // An edge node may not know a newer release's preset.
-    ...source.presets.flatMap((name) => rulesOfPreset.get(name) ?? []),
-  ])
   const format = firstOf(formatRules)
-  const { action, rule } = actionOf(source, report, chosen, format)
+  const formatKey = (format && matcher.keyOf(format.rule)) ?? keyOf(report.key)
+  const isOver = report.isClear === true || format?.rule.do === 'clear'
+
+  let newWording: Decision['newWording']
+  const index = source.rules.findIndex((rule, index) => {
+    if (!matcher.matches(rule)) return false
+    // Unreadable text may have failed a rule that rings, so then no rule is explicit enough.
+    const mustAccount = report.isUnreadable ? rule.do !== 'ring' : quietsByWords(rule)
+    if (!mustAccount || (isOver && rule.do === 'clear')) return true
+    const wording = newWordingOf(rule, matcher, known, (matcher.keyOf(rule) ?? formatKey)?.name)
+    newWording ??= wording && { ...wording, position: index + 1, action: rule.do }
+    return wording === undefined
+  })
+  const own = source.rules[index]
+  const chosen: Listed | undefined = own
+    ? { rule: own, origin: { origin: 'source', position: index + 1 } }
+    : firstOf(presetRulesOf(source))
+
   const ownKey = chosen && matcher.keyOf(chosen.rule)
-  const formatKey = (format && matcher.keyOf(format.rule)) ?? report.key
+  // The sender's all-clear also ends a fault that a rule has renamed.
+  const renamed = isOver && report.key !== undefined ? known.nameOf(senderKeyOf(report.key)) : undefined
+  const key = ownKey ?? keyOf(renamed) ?? formatKey
+  const { action: intended, rule } = actionOf(source, report, chosen, format)
+  // Without its key, an all-clear would end other faults.
+  const action = intended === 'clear' && key === undefined && own?.key !== undefined ? 'post' : intended
   // A format's options and members describe the fault that its own key names.
-  const isFormatFault = ownKey === undefined || ownKey === formatKey
-  const { members, resolved } = isFormatFault ? report : ({} as Report)
+  const isFormatFault = isSameKey(key?.name, formatKey?.name)
+  const { members, resolved, isWholeGroup } = isFormatFault ? report : ({} as Report)
+  const group = { ...(resolved && { resolved }), ...(isWholeGroup && { isWholeGroup }) }
   const common = {
-    ...{ action, rule, key: ownKey ?? formatKey },
+    ...{ action, rule, key, channel: chosen?.rule.channel, newWording },
     isAlarmSource: Boolean(report.ack || source.alarmRule) || source.rules.length + source.presets.length > 0,
   }
   if (action !== 'ring') {
-    const priority = quietPriority(report, action, rule === chosen?.origin && rule !== format?.origin)
-    return { ...common, priority, fault: { ...(resolved && { resolved }) } }
+    const priority = quietPriority(report, intended, rule === chosen?.origin && rule !== format?.origin)
+    return { ...common, priority, fault: group }
   }
-  const {
-    repeats,
-    readings,
-    latching,
-    ringAgainMs = defaultRingAgainMs,
-  } = {
-    ...(isFormatFault && format?.rule),
-    ...chosen?.rule,
-  }
+
+  const specified = isFormatFault ? format?.rule : undefined
+  const options = { begins: report.begins, ...specified, ...chosen?.rule }
+  const { repeats, readings, latching, begins, delayMs, ringAgainMs = defaultRingAgainMs } = options
   const isUrgent = rule.origin === 'alarm-rule' && !source.alarmRule?.keepsPriority
   return {
     ...common,
@@ -100,18 +128,26 @@ export function decide(source: Source, report: Report): Decision {
       report.ack ??
       source.alarmRule?.ack ?? { withinMs: defaultDeadlineMs, from: 'any' },
     fault: {
+      severity: report.level ?? severities.indexOf(report.severity ?? report.priority),
       ...((repeats || readings) && { ringAgainMs }),
       ...(readings && { readings }),
+      ...(own?.readings && !specified?.readings && { wording: wordingHashOf(matcher.body) }),
       ...(latching && { latching }),
+      ...(begins && { begins }),
+      ...(delayMs && { delayMs }),
       ...(members && { members }),
-      ...(resolved && { resolved }),
+      ...group,
+      ...(!isFormatFault && report.key !== undefined && { senderKey: senderKeyOf(report.key) }),
+      ...(newWording && { newWording: { id: newWording.id, rule: newWording.rule, text: newWording.text } }),
     },
   }
 }
 
+const keyOf = (name: string | undefined): FaultKey | undefined => (name === undefined ? undefined : { name })
+
 function actionOf(
-  { alarmRule }: Source,
-  { ack, isClear, priority, severity = priority }: Report,
+  source: Source,
+  { ack, isClear, isUnreadable, priority, severity = priority }: Report,
   chosen: Listed | undefined,
   format: Listed | undefined,
 ): Pick<Decision, 'action' | 'rule'> {
@@ -122,9 +158,14 @@ function actionOf(
   if (chosen) return by(chosen)
   if (format && format.rule.do !== 'ring') return by(format)
   if (ack) return { action: 'ring', rule: { origin: 'sender' } }
-  if (alarmRule && severities.indexOf(severity) >= severities.indexOf(alarmRule.minPriority))
-    return { action: 'ring', rule: { origin: 'alarm-rule' } }
-  return { action: severity === 'low' ? 'ignore' : 'post', rule: { origin: 'default' } }
+  const { alarmRule } = source
+  if (isUnreadable && canRing(source))
+    return { action: 'ring', rule: { origin: alarmRule ? 'alarm-rule' : 'default' } }
+  if (severity === 'low' && isLogSource(source)) return { action: 'ignore', rule: { origin: 'default' } }
+  const rank = severities.indexOf(severity === 'low' ? 'normal' : severity)
+  return alarmRule && rank >= severities.indexOf(alarmRule.minPriority)
+    ? { action: 'ring', rule: { origin: 'alarm-rule' } }
+    : { action: 'post', rule: { origin: 'default' } }
 }
 
 /** An urgent message rings by itself, so a report that staff have told not to ring is at most `high`. */
@@ -137,7 +178,9 @@ function quietPriority(report: Report, action: RuleAction, isChosen: boolean): P
 }
 
 /** A parameter named `key` may be a credential, so it is shown only where it names a fault. */
-export const outcomeOf = ({ action, rule, priority, key }: Decision): InputOutcome => ({
+export const outcomeOf = ({ action, rule, priority, key, channel, newWording }: Decision): InputOutcome => ({
   ...{ outcome: action, rule, priority },
-  key: ((action === 'ring' || action === 'clear') && key) || null,
+  key: ((action === 'ring' || action === 'clear') && key?.name) || null,
+  ...(channel && { channel }),
+  ...(newWording && { newWording }),
 })

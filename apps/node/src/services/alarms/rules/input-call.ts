@@ -1,7 +1,13 @@
 /** Collects a source's latest inputs from the nodes that receive them. */
 import { priorities } from '@holdfast/api/contract/names'
 import { ackRequestSchema } from '@holdfast/api/contract/operations'
-import { matchedRule, ruleActions, severities, sourceRuleLimits } from '@holdfast/api/contract/source-rules'
+import {
+  matchedRule,
+  ruleActions,
+  severities,
+  sourceRuleLimits,
+  wording,
+} from '@holdfast/api/contract/source-rules'
 import * as z from 'zod'
 import { nodeCall } from '../../../data/calls/definition.ts'
 import type { NodeCalls, NodeRef } from '../../../data/calls/node-calls.ts'
@@ -24,6 +30,8 @@ const loggedInput: z.ZodType<LoggedInput> = z.object({
   address: z.string(),
   report: z.object({
     text: z.string().max(sourceRuleLimits.inputTextLength + 1),
+    envelopeLength: z.int().min(0).optional(),
+    isUnreadable: z.literal(true).optional(),
     priority: z.enum(priorities),
     severity: z.enum(severities).optional(),
     fields: z.record(z.string(), z.string()).optional(),
@@ -36,6 +44,8 @@ const loggedInput: z.ZodType<LoggedInput> = z.object({
     rule: matchedRule,
     priority: z.enum(priorities),
     key: z.string().nullable(),
+    channel: z.string().optional(),
+    newWording: wording.extend({ position: z.int(), action: z.enum(ruleActions) }).optional(),
   }),
   channels: z.array(z.object({ id: z.string(), head: z.int().min(0) })),
 })

@@ -43,11 +43,12 @@ export class InputLog {
 const cut = (text: string, length: number): string =>
   Buffer.from(text.slice(0, length)).toString() + (text.length > length ? '…' : '')
 
-function shortened({ text, fields = {}, priority, severity, key, isClear, ack }: Report): Report {
+function shortened({ text, fields = {}, key, ...report }: Report): Report {
+  const { priority, severity, isClear, ack, envelopeLength, isUnreadable } = report
   const { count, nameLength, valueLength } = fieldLimits
   const entries = Object.entries(fields).slice(0, count)
   return {
-    ...{ priority, severity, isClear, ack, key: key && cut(key, valueLength) },
+    ...{ priority, severity, isClear, ack, envelopeLength, isUnreadable, key: key && cut(key, valueLength) },
     text: cut(text, sourceRuleLimits.inputTextLength),
     fields: Object.fromEntries(
       entries.map(([name, value]) => [cut(name, nameLength), cut(value, valueLength)]),

@@ -33,6 +33,9 @@ test.for<[text: string, phrase: string, isFound: boolean]>([
   ['ポンプが停止しました', '停止', true],
   ['เกิดไฟไหม้ที่', 'ไฟไหม้', true],
   ['状态OK了', 'ok', true],
+  ['ACİL ÇAĞRI', 'acil', true],
+  ['화재가 발생했습니다', '화재', true],
+  ['CODE\r\nBLUE', 'code blue', true],
   ['abc', 'a.c', false],
   ['x (a+)+$ y', '(a+)+$', true],
 ])('%j contains %j: %s', ([text, phrase, isFound]) => {
@@ -45,7 +48,7 @@ test.for(['(a+)+$', '(a|aa)*b', 'a'.repeat(100), '\\', '['])(
   (phrase) => {
     const text = `${'a'.repeat(32_767)}!`
     expect(matcher(text).matches(containing(phrase))).toBe(false)
-    expect(matcher(`${text} ${phrase} 7`).keyOf(containing(phrase, '{after}'))).toBe('7')
+    expect(matcher(`${text} ${phrase} 7`).keyOf(containing(phrase, '{after}'))?.name).toBe('7')
   },
 )
 
@@ -55,13 +58,23 @@ test('fields match as a whole and in any case, and a key needs all of its fields
     report.matches({ when: { fields: [{ name, values }] }, do: 'ring' })
   expect([has('STATE', 'up', 'down'), has('host')]).toEqual([true, true])
   expect([has('state', 'up'), has('state', 'dow'), has('room'), has('constructor')]).not.toContain(true)
-  expect(report.keyOf(containing('x', '{host}/{state}'))).toBe('$& {State}/Down')
+  expect(report.keyOf(containing('x', '{host}/{state}'))?.name).toBe('$& {State}/Down')
   expect(report.keyOf(containing('x', '{host}/{room}'))).toBeUndefined()
 })
 
-test("a key from the text keeps to the phrase's line, and leaves out a process ID", () => {
-  const report = matcher('first\nnas pumpd[811]: Pump 4 failed at 10:02\nlast')
-  expect(report.keyOf(containing('failed', '{before}|{after}'))).toBe('nas pumpd: pump 4|at 10:02')
+// biome-ignore format: a table
+test.for([
+  ['first\nPump 4 failed at 10:02\nlast', 0, '{before}', { name: 'Pump 4' }],
+  ['nas pumpd[811]: Pump 4 failed', 16, '{before}', { name: 'Pump 4', scope: 'nas pumpd', whole: 'nas pumpd: pump 4' }],
+  ['nas pump4[811]: failed', 16, '{before}', { name: 'nas pump4', whole: 'nas pump4:' }],
+  ['12:03:44 Pump 4: failed', 0, '{before}', { name: 'Pump 4', whole: '12:03:44 pump 4:' }],
+  ['[05.01.2027 12:03] Pump 4 failed', 0, '{before}', { name: 'Pump 4', whole: '[05.01.2027 12:03] pump 4' }],
+  ['failed: Pump 4 - Tue, 5 Jan 2027 3:04 PM', 0, '{after}', { name: 'Pump 4', whole: ': pump 4 - tue, 5 jan 2027 3:04 pm' }],
+  ['failed Loop 01:12', 0, '{after}', { name: 'Loop 01:12' }],
+  ['failed Gi1/0/12', 0, '{after}', { name: 'Gi1/0/12' }],
+  ['failed', 0, '{after}', undefined],
+])('the key of %j has no envelope or timestamp', ([text, envelopeLength, key, expected]) => {
+  expect(matcher(text, { envelopeLength }).keyOf(containing('failed', key))).toEqual(expected)
 })
 
 test('a phrase matches exactly where its words occur in a row, and splits the line there', async () => {
@@ -80,9 +93,11 @@ test('a phrase matches exactly where its words occur in a row, and splits the li
     const at = words.findIndex((_, start) =>
       sought.every((each, index) => words[start + index] === each.word),
     )
-    const [report, rule] = [matcher(text.normalize(form)), containing(phrase, '{before} | {after}')]
+    const [report, rule] = [matcher(text.normalize(form)), containing(phrase, '{before} / {after}')]
     expect(report.matches(rule)).toBe(at >= 0)
-    expect(report.keyOf(rule)).toBe(at < 0 ? undefined : words.toSpliced(at, sought.length, '|').join(' '))
+    expect(report.keyOf(rule)?.name.toLowerCase()).toBe(
+      at < 0 ? undefined : words.toSpliced(at, sought.length, '/').join(' '),
+    )
   })
   await fc.assert(property, { numRuns: cases(2000, 200) })
 })
@@ -98,7 +113,7 @@ test('any phrase is found between any texts', async () => {
 
 test('a report about several faults on several lines gets no key of one of them', () => {
   const rule = { when: { contains: ['tripped'] }, do: 'ring', key: '{before}' }
-  const keyOf = (text) => new Matcher({ text, priority: 'normal' }).keyOf(rule)
-  expect(keyOf('Pump 6 tripped\nPump 6 tripped at 10:02')).toBe('pump 6')
+  const keyOf = (text) => new Matcher({ text, priority: 'normal' }).keyOf(rule)?.name
+  expect(keyOf('Pump 6 tripped\nPump 6 tripped at 10:02')).toBe('Pump 6')
   expect(keyOf('Pump 6 tripped\nPump 7 tripped')).toBeUndefined()
 })

@@ -1,0 +1,116 @@
+/** Finds the wordings in a source's recent messages that its rules would quiet if someone confirmed them. */
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import type { UnconfirmedWording } from '@holdfast/api/contract/equipment'
+import type { MessageData } from '@holdfast/api/contract/message-data'
+import { entryKinds } from '@holdfast/api/contract/protocol'
+import { type SourceRule, sourceRuleLimits, type Wording } from '@holdfast/api/contract/source-rules'
+import { prepared } from '@holdfast/db'
+import type { Clock } from '../../../platform/clock.ts'
+import { subkeySeparator } from '../../../state/alarms/alarm.ts'
+import { firstReadable, mayRead } from '../../../state/conversation.ts'
+import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
+import { messageKey } from '../../../state/keys.ts'
+import type { KnownFaultsOptions } from './known-faults.ts'
+import { Matcher } from './match.ts'
+import { fieldsOfLines } from './report.ts'
+import { type Knowledge, newWordingOf, quietsByWords, ruleIdOf } from './wordings.ts'
+
+const reviewLimits = {
+  /** The latest entries of a channel. */
+  entries: 200_000,
+  /** The entries that are read in 1 turn of the main thread. */
+  slice: 250,
+  /** Of 1 source; the most frequent are listed. */
+  wordings: 1000,
+} as const
+const dayMs = 86_400_000
+
+export interface ReviewOptions extends KnownFaultsOptions {
+  clock: Pick<Clock, 'now'>
+}
+
+interface Stored {
+  sender: number
+  kind: number
+  at: number
+  clientId: string
+  body: string
+  data: string | null
+}
+
+/** For 1 source and 1 reader. */
+export class Review {
+  readonly #o: ReviewOptions
+  readonly #rules: readonly SourceRule[]
+  readonly #ruleIds: string[]
+  readonly #known: Knowledge
+  readonly #found = new Map<string, UnconfirmedWording>()
+
+  constructor(options: ReviewOptions, rules: readonly SourceRule[], known: Knowledge) {
+    this.#o = options
+    this.#rules = rules
+    this.#ruleIds = rules.map(ruleIdOf)
+    this.#known = known
+  }
+
+  /** The most frequent first. */
+  get wordings(): UnconfirmedWording[] {
+    return [...this.#found.values()]
+      .sort((a, b) => b.count - a.count || b.lastAt - a.lastAt)
+      .slice(0, reviewLimits.wordings)
+  }
+
+  async addChannel(program: PersonRecord, channel: ChannelRecord, readerNo: number): Promise<void> {
+    const { db, clock } = this.#o
+    const since = clock.now() - sourceRuleLimits.reviewDays * dayMs
+    const sql = `SELECT sender, kind, at, clientId, iif(sender = :sender AND revision IS NULL, body, '') AS body, iif(sender = :sender, data) AS data
+      FROM message WHERE key BETWEEN :from AND :to ORDER BY key DESC`
+    const oldest = channel.head - reviewLimits.entries
+    for (let to = channel.head; to > oldest && mayRead(channel, readerNo); to -= reviewLimits.slice) {
+      const from = Math.max(firstReadable(channel, readerNo), to - reviewLimits.slice + 1)
+      if (from > to) return
+      const range = { sender: program.no, from: messageKey(channel.no, from), to: messageKey(channel.no, to) }
+      for (const message of prepared(db, sql).all(range) as Stored[]) {
+        if (message.at < since) return
+        if (entryKinds[message.kind] === 'text' && message.body !== '') this.#addMessage(message)
+      }
+      await nextTurn()
+    }
+  }
+
+  /** An input counts only if no message has its wording, because most inputs are also messages. */
+  addInput(wording: Wording, at: number): void {
+    if (!this.#found.has(wording.id)) this.#add(wording, at)
+  }
+
+  #addMessage({ at, clientId, body, data }: Stored): void {
+    const { ack, alarmKey, fault }: MessageData = JSON.parse(data ?? '{}')
+    if (fault?.newWording) this.#add(fault.newWording, at)
+    if (ack !== undefined) return
+    // A message keeps neither its severity nor all of its fields, so only a rule's phrases are compared.
+    const report = this.#o.reportOf(body, clientId)
+    const matcher = new Matcher({ ...report, priority: 'normal', fields: fieldsOfLines(report.text) })
+    const name = alarmKey?.split(subkeySeparator, 1)[0]
+    const wordings = this.#rules
+      .filter((rule) => quietsByWords(rule) && matcher.hasPhrasesOf(rule))
+      .map((rule) => newWordingOf(rule, matcher, this.#known, matcher.keyOf(rule)?.name ?? name))
+    if (wordings[0] && !wordings.includes(undefined)) this.#add(wordings[0], at)
+  }
+
+  #add({ id, rule, text }: Wording, at: number): void {
+    const index = this.#ruleIds.indexOf(rule)
+    const action = this.#rules[index]?.do
+    if (action === undefined || this.#known.isConfirmed(id)) return
+    const found = this.#found.getOrInsert(id, {
+      id,
+      rule,
+      text,
+      position: index + 1,
+      action,
+      count: 0,
+      lastAt: at,
+    })
+    found.count += 1
+    found.lastAt = Math.max(found.lastAt, at)
+  }
+}

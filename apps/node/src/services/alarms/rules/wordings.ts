@@ -1,0 +1,92 @@
+/** Quiet must be earned: a rule that is based on words quiets a text only if it accounts for every word of it. See DESIGN.md. */
+import { hash } from 'node:crypto'
+import { type SourceRule, sourceRuleLimits, type Wording } from '@holdfast/api/contract/source-rules'
+import { wordsOf } from '@holdfast/api/contract/wording'
+import { Matcher, phrasesOf } from './match.ts'
+
+/** What a node knows of 1 source, apart from its rules. */
+export interface Knowledge {
+  isConfirmed(wordingId: string): boolean
+  /** @param words of a fault's name, joined by spaces */
+  hasName(words: string): boolean
+  /** The latest texts that rang for the fault, without their envelopes. */
+  reportsOf(name: string): string[]
+  /** The name that a rule gave to the fault that the sender calls so. */
+  nameOf(senderKey: string): string | undefined
+}
+
+export const noKnowledge: Knowledge = {
+  isConfirmed: () => false,
+  hasName: () => false,
+  reportsOf: () => [],
+  nameOf: () => undefined,
+}
+
+/** For a preview. */
+export const withConfirmed = (known: Knowledge, wordings: readonly Wording[]): Knowledge => ({
+  isConfirmed: (id) => known.isConfirmed(id) || wordings.some((each) => each.id === id),
+  hasName: (words) => known.hasName(words),
+  reportsOf: (name) => known.reportsOf(name),
+  nameOf: (senderKey) => known.nameOf(senderKey),
+})
+
+/**
+ * An unknown word rings in any language. These ring even if a fault's name or report has them, because "not cooling" must not
+ * account for "not OK". `t` is the end of "isn't".
+ */
+const negations = new Set(
+  'not no non never t nicht kein keine ne n pas sans sin niet nie ikke inte não не нет değil لا غير ليس لم 不 未 無 无 没'.split(
+    ' ',
+  ),
+)
+
+const digest = (parts: unknown, length: number): string =>
+  hash('sha256', JSON.stringify(parts), 'base64url').slice(0, length)
+
+export const ruleIdOf = (rule: SourceRule): string => digest([rule.do, phrasesOf(rule).toSorted()], 11)
+
+/** A reading has the same value as the fault's last text. */
+export const wordingHashOf = (body: string): string => digest(wordsOf(body), 11)
+
+/** A parameter named `key` may be a credential, so only its hash is stored. */
+export const senderKeyOf = (key: string): string => digest(key.toLowerCase(), 11)
+
+/** @param body a text without its envelope */
+export function wordingOf(rule: SourceRule, body: string): Wording {
+  const { wordingTextLength } = sourceRuleLimits
+  const ruleId = ruleIdOf(rule)
+  const text = body.slice(0, wordingTextLength).toWellFormed() + (body.length > wordingTextLength ? '…' : '')
+  return { id: digest([ruleId, wordsOf(body)], 22), rule: ruleId, text }
+}
+
+/** A condition on whole fields or on the severity is an explicit statement, and needs no confirmation. */
+export const quietsByWords = (rule: SourceRule): boolean => rule.do !== 'ring' && phrasesOf(rule).length > 0
+
+/**
+ * @param name of the fault that the text would clear
+ * @returns the wording that a person must confirm first, or undefined if the rule accounts for the whole text
+ */
+export function newWordingOf(
+  rule: SourceRule,
+  matcher: Matcher,
+  known: Knowledge,
+  name: string | undefined,
+): Wording | undefined {
+  const parts = matcher
+    .partsBeside(rule)
+    .map(wordsOf)
+    .filter((words) => words.length > 0)
+  if (parts.length === 0) return undefined
+  const wording = wordingOf(rule, matcher.body)
+  if (known.isConfirmed(wording.id)) return undefined
+  const words = parts.flat()
+  if (words.some((word) => negations.has(word))) return wording
+  // Two names can make a new statement: "fire" and "room 3" must not account for "FIRE, test room 3".
+  const [first = '', ...others] = new Set(parts.map((each) => each.join(' ')))
+  if (others.length === 0 && known.hasName(first)) return undefined
+  if (rule.do !== 'clear' || name === undefined) return wording
+  const isOfReport = (text: string) =>
+    !new Matcher({ text, priority: 'normal' }).hasPhrasesOf(rule) &&
+    new Set(words).isSubsetOf(new Set([...wordsOf(text), ...wordsOf(name)]))
+  return known.reportsOf(name).some(isOfReport) ? undefined : wording
+}
