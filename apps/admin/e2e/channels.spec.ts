@@ -138,7 +138,7 @@ test('staff create and archive a channel in the chat, and a member manages it', 
     expectEveryMs: 86_400_000,
   })
   await mia.page.reload()
-  await expect(panel.getByRole('listitem').filter({ hasText: 'ups-' })).toContainText('Equipment or program')
+  await expect(panel.getByRole('listitem').filter({ hasText: 'ups-' })).toContainText('Source or program')
   await expect(panel).toContainText('Only an administrator can disconnect it.')
   await panel.getByRole('button', { name: /^Manage ups-/ }).click()
   await expect(mia.page.getByRole('menuitemradio', { name: 'Manager' })).toBeVisible()

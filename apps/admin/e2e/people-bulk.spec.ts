@@ -102,7 +102,7 @@ test('programs are listed apart from people', async ({ page, context, node }) =>
   await page.goto(`${node.url}/people`)
   await page.getByRole('textbox', { name: 'Search people' }).fill(name)
   await expect(page.getByText('No results')).toBeVisible()
-  await page.getByRole('tab', { name: 'Programs' }).click()
+  await page.getByRole('link', { name: 'Equipment' }).click()
   await expect(page.getByRole('row', { name })).toBeVisible()
   await expect(page.getByRole('row', { name: 'Wanda Warden' })).toHaveCount(0)
 })

@@ -37,20 +37,26 @@ test('an owner adds a program, which posts with its token, gets another one, and
   await page.keyboard.press('Escape')
   await made.getByRole('button', { name: 'I have copied the token' }).click()
 
-  const row = page.getByRole('grid', { name: 'Programs' }).getByRole('row', { name: /Pump station/ })
+  const row = page.getByRole('grid', { name: 'Sources' }).getByRole('row', { name: /Pump station/ })
   await expect(row).toContainText('pump-alarms')
-  await row.getByRole('button').click()
-  await page.getByRole('menuitem', { name: 'New token…' }).click()
+  await row.getByRole('link').click()
+  await page.getByRole('tab', { name: 'Settings' }).click()
+  await page.getByRole('button', { name: 'New token…' }).click()
   const again = page.getByRole('dialog', { name: 'New token for pump-station' })
   await again.getByLabel('Previous token expires').selectOption('Immediately (it may be compromised)')
   await again.getByRole('button', { name: 'Create token' }).click()
   await made.getByRole('button', { name: 'I have copied the token' }).click()
   expect((await context.request.post(url, { data: 'late' })).status()).toBe(401)
 
-  await row.getByRole('button').click()
-  await page.getByRole('menuitem', { name: 'Revoke…' }).click()
+  await page.getByRole('button', { name: 'Revoke…' }).click()
   await page.getByRole('dialog').getByRole('button', { name: 'Revoke' }).click()
-  await expect(row).toContainText('No token')
+  await expect(page.getByText('No token')).toBeVisible()
+
+  await page.getByRole('button', { name: 'Suspend…' }).click()
+  await page.getByRole('dialog').getByRole('button', { name: 'Suspend' }).click()
+  await expect(page.getByRole('button', { name: 'Resume' })).toBeVisible()
+  await page.getByRole('link', { name: 'All sources' }).click()
+  await expect(row).toContainText('Suspended')
 })
 
 test('an owner adds an outgoing webhook with a CA, and removes the CA', async ({ page, context, node }) => {
@@ -71,11 +77,13 @@ test('an owner adds an outgoing webhook with a CA, and removes the CA', async ({
   await dialog.getByRole('button', { name: 'Add', exact: true }).click()
   await page.getByRole('button', { name: 'I have copied the token' }).click()
 
-  const row = page.getByRole('grid', { name: 'Programs' }).getByRole('row', { name: /Outgoing webhook/ })
+  await page
+    .getByRole('row', { name: /Outgoing webhook/ })
+    .getByRole('link')
+    .click()
   const field = page.getByRole('dialog', { name: 'Trusted CA for pager' }).getByLabel('CA certificate')
   for (const shown of [/BEGIN CERTIFICATE/, '']) {
-    await row.getByRole('button').click()
-    await page.getByRole('menuitem', { name: 'Trusted CA…' }).click()
+    await page.getByRole('button', { name: 'Change: Trusted CA' }).click()
     await expect(field).toHaveValue(shown)
     await field.clear()
     await page.getByRole('dialog').getByRole('button', { name: 'Save' }).click()
@@ -104,7 +112,8 @@ test('an owner connects a webhook, and teaches it a rule from one of its inputs'
   expect(url).not.toContain('ack=')
   const post = (data: string) =>
     context.request.post(url, { data, headers: { 'content-type': 'text/plain' } })
-  for (const text of ['Door is open', 'Self-test 101 passed', 'Self-test 102 passed']) await post(text)
+  const texts = ['Door is open', 'Self-test of fan passed', 'Self-test 101 passed', 'Self-test 102 passed']
+  for (const text of texts) await post(text)
   await press('Done')
 
   const inputs = page.getByRole('grid', { name: 'Recent inputs' }).getByRole('row')
@@ -115,21 +124,79 @@ test('an owner connects a webhook, and teaches it a rule from one of its inputs'
   await press('Save rule')
   await expect(dialog).toContainText('Braces must enclose the name of a field')
   await dialog.getByRole('radio', { name: 'Ignore' }).check()
-  const preview = dialog.getByRole('region', { name: 'Effect on recent inputs' })
-  await expect(preview.getByRole('listitem')).toHaveText([/102.*Ignored/, /101.*Ignored/])
+  const preview = dialog.getByRole('region', { name: 'Effect on examples and recent inputs' })
+  await expect(dialog.getByLabel('Words in the text')).toHaveValue('Self-test 102 passed')
+  await expect(dialog.getByLabel('Highest severity')).toHaveValue('normal')
+  await expect(preview.getByRole('listitem')).toHaveText([/102.*Ignored.*Example/, /102.*Ignored/])
+  await expect(dialog).not.toContainText('wider than its example')
+  await dialog.getByLabel('Words in the text').fill('Self-test\npassed')
+  await expect(dialog).toContainText('It applies to other numbers too, as in “Self-test 103 passed”.')
+  await expect(preview.getByRole('listitem')).toHaveText([
+    /Example/,
+    /102.*Ignored/,
+    /101.*Ignored/,
+    /fan.*Alarm.*New wording/,
+  ])
   await expectAccessible(page)
   await press('Save rule')
   const rules = page.getByRole('list', { name: 'Rules' })
-  await expect(rules).toHaveText('Ignore the input if the text contains “Self-test” and “passed”.')
+  await expect(rules).toContainText('Ignore the input if the text contains “Self-test” and “passed”')
   await post('Self-test 103 passed')
   await expect(inputs.filter({ hasText: 'Self-test 103' })).toContainText('IgnoredRule 1')
   await expectAccessible(page)
+  const openTab = (name: string) => page.getByRole('tab', { name }).click()
+
+  await test.step('a pasted text shows its result, and is kept as an example', async () => {
+    await openTab('Examples')
+    await page.getByRole('textbox', { name: 'Text' }).fill('Self-test 7 not passed')
+    await expect(page.getByRole('status', { name: 'Result' })).toContainText('AlarmAlarm ruleNew wording')
+    await page.getByRole('button', { name: 'Keep as example' }).click()
+    await expect(page.getByRole('grid', { name: 'Examples' }).getByRole('row')).toHaveText([
+      /Text/,
+      /102 passed.*Ignored/,
+      /not passed.*Alarm/,
+    ])
+    await expectAccessible(page)
+  })
+
+  await test.step('a wording is confirmed at its input, withdrawn, and confirmed in the review', async () => {
+    await openTab('Rules')
+    const fan = inputs.filter({ hasText: 'fan' })
+    await fan.getByRole('button', { name: 'Confirm' }).click()
+    await expect(fan).toContainText('Would now be: Ignored (Rule 1)')
+    await openTab('Wordings')
+    const row = page.getByRole('row', { name: /fan/ })
+    await row.getByRole('button', { name: 'Withdraw' }).click()
+    await expect(row).toBeHidden()
+    await page.getByRole('link', { name: 'All sources' }).click()
+    await expect(page.getByText('1 wording is not confirmed')).toBeVisible()
+    await page.getByRole('link', { name: 'Review wordings' }).first().click()
+    await expect(row.getByRole('checkbox')).not.toBeChecked()
+    await row.getByRole('checkbox').check()
+    await expectAccessible(page)
+    await page.getByRole('button', { name: 'Confirm' }).click()
+    await press('Confirm')
+    await press('Done')
+    await expect(page.getByText('Nothing to review')).toBeVisible()
+  })
+
+  await test.step('a wording is confirmed at its alarm', async () => {
+    await post('Self-test of pump 1 passed')
+    await page.goto(`${node.url}/messages?view=alarms`)
+    await expect(page.getByText('New wording', { exact: true })).toBeVisible()
+    await page.getByRole('button', { name: 'Confirm wording' }).click()
+    await expect(page.getByText('The wording is confirmed')).toBeVisible()
+    await post('Self-test of pump 2 passed')
+    await page.goto(`${node.url}/equipment?id=cold-store`)
+    await expect(inputs.filter({ hasText: 'pump 2' })).toContainText('IgnoredRule 1')
+  })
 
   await rules.getByRole('button', { name: 'Actions' }).click()
   await page.getByRole('menuitem', { name: 'Remove…' }).click()
-  await expect(preview).toContainText('3 outcomes change.')
+  await expect(preview).toContainText('1 example changes its result.6 inputs change their outcomes.')
   await press('Remove')
   await expect(page.getByText('This source has no rules of its own.')).toBeVisible()
+  await expect(inputs.filter({ hasText: 'Self-test 103' })).toContainText('IgnoredWould now be: Alarm')
   // Its open alarms would cover the owner's screen in the later tests.
   await asOwner(node, (call) => call('channels.archive', { id: channel.id }))
 })
@@ -155,32 +222,50 @@ test('a security officer exports a channel as a table', async ({ page, context, 
   expect(Buffer.concat(text).toString()).toMatch(/^\ufeffseq,/)
 })
 
-test('an owner adds a device with an alarm rule, and removes the rule', async ({ page, context, node }) => {
-  await asOwner(node, (call) => call('channels.create', { name: 'power', kind: 'group' }))
+test('an owner sets the last rules of a device, and removes its alarm rule', async ({
+  page,
+  context,
+  node,
+}) => {
+  await asOwner(node, async (call) => {
+    const { id } = await call<{ id: string }>('channels.create', { name: 'power', kind: 'group' })
+    await call('tokens.create', {
+      name: 'ruled-ups',
+      channels: [id],
+      can: ['post', 'device'],
+      networks: ['127.0.0.9'],
+    })
+    await call('equipment.setRules', {
+      source: 'ruled-ups',
+      examples: [{ text: 'On battery', severity: 'low' }],
+    })
+  })
   await signIn(context, node)
-  await page.goto(`${node.url}/equipment`)
-  await page.getByRole('button', { name: 'Add a program' }).click()
+  await page.goto(`${node.url}/equipment?id=ruled-ups`)
   const dialog = page.getByRole('dialog')
-  await dialog.getByRole('textbox', { name: 'Name', exact: true }).fill('ruled-ups')
-  await dialog.getByLabel('Post as equipment').check()
-  await dialog.getByLabel('power', { exact: true }).check()
-  await dialog.getByLabel('Allowed addresses').fill('127.0.0.9')
+  const save = () => dialog.getByRole('button', { name: 'Save' }).click()
+  const isLog = page.getByRole('checkbox', { name: 'Ignore syslog below warning' })
+  await expect(isLog).toBeChecked()
+  await page.getByRole('button', { name: 'Edit alarm rule' }).click()
   await dialog.getByLabel('Acknowledgement deadline').fill('0')
-  await dialog.getByRole('button', { name: 'Create token' }).click()
+  await save()
   await expect(dialog.getByText('Enter a duration from')).toBeVisible()
   await dialog.getByLabel('Acknowledgement deadline').fill('10')
-  await dialog.getByLabel('Applies to').selectOption('Only urgent alarms')
+  await dialog.getByLabel('Acknowledgement from').selectOption('One answer from each duty role')
+  await expect(dialog.getByRole('listitem')).toHaveText(/On battery.*Alarm \(previously: Ignored\)/)
   await expectAccessible(page)
-  await dialog.getByRole('button', { name: 'Create token' }).click()
-  await page.getByRole('button', { name: 'I have copied the token' }).click()
+  await save()
+  await expect(page.getByText('One person from each duty role must acknowledge within 10 min.')).toBeVisible()
 
-  const row = page.getByRole('grid', { name: 'Programs' }).getByRole('row', { name: /ruled-ups/ })
-  await expect(row).toContainText('Acknowledgement within 10 min')
-  await row.getByRole('button').click()
-  await page.getByRole('menuitem', { name: 'Alarm rule…' }).click()
+  await expect(isLog).not.toBeChecked()
+  await isLog.click()
+  await expect(dialog.getByRole('listitem')).toHaveText(/On battery.*Ignored \(previously: Alarm\)/)
+  await save()
+  await expect(isLog).toBeChecked()
+
+  await page.getByRole('button', { name: 'Edit alarm rule' }).click()
   await expect(dialog.getByLabel('Priority')).toHaveValue('sender')
   await dialog.getByLabel('Acknowledgement deadline').fill('')
-  await dialog.getByRole('button', { name: 'Save' }).click()
-  await expect(row).toContainText('Post as equipment')
-  await expect(row).not.toContainText('Acknowledgement within')
+  await save()
+  await expect(page.getByText('Other input is only posted')).toBeVisible()
 })

@@ -20,6 +20,10 @@ export const settingsTabs = [
 ] as const
 export type SettingsTab = (typeof settingsTabs)[number]
 
+/** The tabs of a source's page, in order. */
+export const sourceTabs = ['rules', 'examples', 'wordings', 'settings'] as const
+export type SourceTab = (typeof sourceTabs)[number]
+
 export const paths = {
   overview: () => '/',
   /** A tab of the Nodes page. */
@@ -64,8 +68,10 @@ export const paths = {
   account: () => '/account',
   presence: () => '/presence',
   people: (person?: string) => withId('/people', person),
-  /** All equipment, or the page of 1 source by its ID. */
-  equipment: (source?: string) => withId('/equipment', source),
+  /** All sources, or the page of 1 source by its ID or name. */
+  equipment: (source?: string, tab?: SourceTab) =>
+    `${withId('/equipment', source)}${source && tab ? `&tab=${tab}` : ''}`,
+  wordingReview: () => '/equipment?view=wordings',
   devices: (device?: string) => withId('/devices', device),
   /** Opens the approval dialog of a pending device. */
   approveDevice: (device: string) => `${withId('/devices', device)}&approve=1`,

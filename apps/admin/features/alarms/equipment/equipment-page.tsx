@@ -7,18 +7,21 @@ import { Facts } from '../../../components/details/facts.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { Link } from '../../../components/link.tsx'
 import { PageHeader } from '../../../components/page/page-header.tsx'
+import { usePageQuery } from '../../../lib/navigation/page-query.ts'
 import { useSelectedId } from '../../../lib/navigation/use-selected-id.ts'
 import { paths } from '../../../lib/paths.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { inputTitles } from '../inputs/input-text.ts'
 import { ConnectFlow } from './connect/connect-flow.tsx'
-import { ProgramList } from './program-list.tsx'
 import { RefusedSenders } from './senders/refused-senders.tsx'
 import { SourcePage } from './source/source-page.tsx'
+import { SourceList } from './source-list.tsx'
 import { useInputs } from './use-inputs.ts'
+import { ReviewNotice, ReviewPage } from './wordings/review-page.tsx'
 
 export function EquipmentPage() {
   const [id] = useSelectedId()
+  if (usePageQuery().get('view') === 'wordings') return <ReviewPage />
   return id === null ? <AllEquipment /> : <SourcePage key={id} id={id} />
 }
 
@@ -29,7 +32,7 @@ function AllEquipment() {
     <>
       <PageHeader
         title={t`Equipment`}
-        description={t`Machines and programs that send alarms or read channels.`}
+        description={t`The sources that send alarms, and the programs that read channels.`}
         actions={
           may('tokens.create') && (
             <Button onClick={() => setIsConnecting(true)}>{t`Connect equipment`}</Button>
@@ -38,7 +41,8 @@ function AllEquipment() {
       />
       <PageSection hasBodyWrapper={false}>
         <Stack hasGutter>
-          <ProgramList />
+          <ReviewNotice />
+          <SourceList />
           {may('nodeConfig.inputs') && <InputSections />}
         </Stack>
       </PageSection>

@@ -20,7 +20,7 @@ interface InputProps {
 }
 
 /** The addresses that devices send to. A container's own address is not reachable from the network. */
-export function Endpoints({ view, input: { key, port } }: InputProps) {
+function Endpoints({ view, input: { key, port } }: InputProps) {
   if (view.platform === 'container') {
     const mapping = inputKinds[key].transports
       .map((each) => `-p ${port}:${port}/${each.toLowerCase()}`)

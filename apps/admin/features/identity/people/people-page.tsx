@@ -28,7 +28,7 @@ import { PersonDetailView } from './person-detail.tsx'
 import { usePersonActions } from './use-person-actions.tsx'
 
 const personPrefix = 'p_'
-const tabs = { people: t`People`, groups: t`Groups`, programs: t`Programs` }
+const tabs = { people: t`People`, groups: t`Groups` }
 type TabKey = keyof typeof tabs
 
 /** People and groups, each with its detail at the side. An id in the address says by its prefix which it is. */
@@ -109,10 +109,8 @@ export function PeoplePage() {
       </PageSection>
       <PageSection hasBodyWrapper={false}>
         <TabContent id={`panel-${tab}`} eventKey={tab} activeKey={tab} aria-label={tabs[tab]}>
-          {tab !== 'groups' ? (
+          {tab === 'people' ? (
             <PeopleTable
-              key={tab}
-              view={tab}
               selectedId={selectedId}
               onSelect={select}
               actionsOf={actionsOf}

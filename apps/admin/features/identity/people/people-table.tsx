@@ -97,9 +97,6 @@ const columnsWithSource = columns.flatMap((column) =>
   column.key === 'role' ? [column, sourceColumn] : [column],
 )
 
-/** A program posts with a token and keeps no connection, so it has no presence. */
-const programColumns = columns.filter(({ key }) => key !== 'presence' && key !== 'role')
-
 /** The first columns are those of the import. */
 const csv: CsvColumns<PersonView> = {
   name: (row) => row.name,
@@ -114,40 +111,23 @@ const csv: CsvColumns<PersonView> = {
   providers: (row) => row.providers.join(' '),
 }
 
-const views = {
-  people: {
-    label: t`People`,
-    search: t`Search people`,
-    count: (count: number) => plural(count, { one: '# person', other: '# people' }),
-    empty: { title: t`No people yet`, body: t`Add people one by one, or import a list.` },
-    columns,
-  },
-  programs: {
-    label: t`Programs`,
-    search: t`Search programs`,
-    count: (count: number) => plural(count, { one: '# program', other: '# programs' }),
-    empty: { title: t`No programs yet`, body: t`A program gets its account when you create a token for it.` },
-    columns: programColumns,
-  },
-}
+const peopleCount = (count: number): string => plural(count, { one: '# person', other: '# people' })
 
 interface PeopleTableProps {
-  view: keyof typeof views
   selectedId: string | null
   onSelect: (id: string) => void
   actionsOf: (person: PersonView) => OfferedAction[]
   presenceNow: (person: PersonView) => PersonView['presence']
 }
 
-export function PeopleTable({ view, selectedId, onSelect, actionsOf, presenceNow }: PeopleTableProps) {
+export function PeopleTable({ selectedId, onSelect, actionsOf, presenceNow }: PeopleTableProps) {
   const { filters, change, query, table } = useTableFilters<Filters>({ text: '', role: '', status: '' })
-  const isProgram = view === 'programs'
-  const { label, search, count, empty, columns } = views[view]
   const wanted = {
     text: query.text,
     role: filters.role || undefined,
     status: filters.status || undefined,
-    isProgram,
+    // Sources and programs are listed under Equipment.
+    isProgram: false,
   }
   const loadPage: LoadPage<PersonView> = (page) => api.people.list.query({ ...wanted, ...page })
   const bulkActions = usePeopleBulk()
@@ -156,7 +136,7 @@ export function PeopleTable({ view, selectedId, onSelect, actionsOf, presenceNow
   )
   return (
     <DataTable
-      label={label}
+      label={t`People`}
       columns={list.data?.rows.some(({ providers }) => providers.length > 0) ? columnsWithSource : columns}
       {...table(list)}
       rows={list.data?.rows.map((row) => ({ ...row, presence: presenceNow(row) }))}
@@ -172,24 +152,22 @@ export function PeopleTable({ view, selectedId, onSelect, actionsOf, presenceNow
         onDone: refreshPeople,
       }}
       initialSort={{ key: 'name', direction: 'asc' }}
-      empty={{ ...empty, icon: UsersIcon }}
+      empty={{ title: t`No people yet`, body: t`Add people one by one, or import a list.`, icon: UsersIcon }}
       toolbar={
         <TableToolbar
-          label={search}
+          label={t`Search people`}
           placeholder={t`Name`}
           text={filters.text}
           onText={(text) => change({ text })}
-          found={list.data && count(list.data.total)}
+          found={list.data && peopleCount(list.data.total)}
         >
-          {!isProgram && (
-            <FilterSelect
-              label={t`Role`}
-              any={t`All roles`}
-              options={roles.map((role) => [role, roleTitles[role]])}
-              value={filters.role}
-              onChange={(role) => change({ role })}
-            />
-          )}
+          <FilterSelect
+            label={t`Role`}
+            any={t`All roles`}
+            options={roles.map((role) => [role, roleTitles[role]])}
+            value={filters.role}
+            onChange={(role) => change({ role })}
+          />
           <FilterSelect
             label={t`Status`}
             any={t`All statuses`}
@@ -197,7 +175,7 @@ export function PeopleTable({ view, selectedId, onSelect, actionsOf, presenceNow
             value={filters.status}
             onChange={(status) => change({ status })}
           />
-          <ExportButton name={view} columns={csv} loadPage={loadPage} rowKey={(row) => row.id} />
+          <ExportButton name="people" columns={csv} loadPage={loadPage} rowKey={(row) => row.id} />
         </TableToolbar>
       }
     />

@@ -58,9 +58,11 @@ export function PersonDetailView({ person }: { person: PersonDetail }) {
           { term: t`Source`, value: isLinked && sourceText(person.providers) },
           {
             term: t`Kind`,
-            value: person.isProgram
-              ? t`Program with tokens`
-              : person.kind === 'service' && t`Service account`,
+            value: person.isProgram ? (
+              <Link href={paths.equipment(person.id)}>{t`Source or program`}</Link>
+            ) : (
+              person.kind === 'service' && t`Service account`
+            ),
           },
           {
             term: t`Lockout ends`,

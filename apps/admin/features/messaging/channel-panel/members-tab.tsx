@@ -89,7 +89,7 @@ export function MembersTab({ detail }: Pick<MembersProps, 'detail'>) {
               <div className={css.person}>
                 <AuthorName author={member} />
               </div>
-              {member.isProgram && <small>{t`Equipment or program`}</small>}
+              {member.isProgram && <small>{t`Source or program`}</small>}
               {member.isSuspended && <small>{t`Suspended`}</small>}
               {member.via !== null && <small>{t`Through the group ${{ group: member.via }}`}</small>}
               {mayManage && member.source === 'equipment' && !mayDisconnect(user, member) && (

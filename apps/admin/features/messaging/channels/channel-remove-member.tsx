@@ -56,7 +56,7 @@ export function ChannelRemoveMember({
     >
       {isProgram ? (
         <p>
-          <strong>{t`This is equipment or a program. Its alarms and messages for this channel will be dropped, and nobody here will be rung.`}</strong>
+          <strong>{t`This is a source or a program. Its alarms and messages for this channel will be dropped, and nobody here will be rung.`}</strong>
         </p>
       ) : (
         <>

@@ -21,6 +21,8 @@ function remedyPage({ code, node }: Subject): PageLink {
   if (base.startsWith('backup') || base === 'restore-drill')
     return { label: t`Open backups`, path: paths.backups() }
   if (/^(audit-|checkpoint-|owner-code)/.test(base)) return { label: t`Open audit log`, path: paths.audit() }
+  if (/^(token-expiry|input-refused|webhook-(refused|stopped|stuck)):/.test(code))
+    return { label: t`Open its settings`, path: paths.equipment(code.slice(base.length + 1), 'settings') }
   if (/^(input-(refused|unknown-sender)$|webhook-|token-|built-in-)/.test(base))
     return { label: t`Open equipment`, path: paths.equipment() }
   if (/^(group-leftovers|program-unassigned|subscriptions-closed)$/.test(base))

@@ -11,8 +11,8 @@ import { inputOf, isListening, type Route } from './route.ts'
 export interface Created {
   program: ProgramView
   rings: boolean
-  /** The reason why the chosen preset was not added; null: none. */
-  presetError: unknown
+  /** The reason why the chosen preset or the rule for logs was not saved; null: none. */
+  rulesError: unknown
   /** Of a webhook. It contains the token, which is shown only once. */
   url: string | null
   /** Of a webhook with a heartbeat. */
@@ -57,7 +57,7 @@ async function webhookTarget(site: string): Promise<{ origin: string; isSiteName
 }
 
 export async function createEquipment({ protocol, site }: Route, details: Details): Promise<Created> {
-  const { title, channel, withinMs, preset } = details
+  const { title, channel, withinMs, preset, isLog } = details
   const rings = details.rings === 'yes'
   const target = protocol === 'webhook' ? await webhookTarget(site) : null
   const { program, token } = await api.tokens.create.mutate({
@@ -69,16 +69,21 @@ export async function createEquipment({ protocol, site }: Route, details: Detail
     ...(rings && { alarmRule: { ack: { withinMs, from: 'any' }, keepsPriority: true } }),
     ...(target === null && { can: ['post', 'device'], networks: splitAddresses(details.address) }),
   })
-  let presetError: unknown = null
+  const change = {
+    ...(rings && preset !== '' && { presets: [preset] }),
+    // Without this setting, a source is a log exactly if it has no alarm rule.
+    ...(protocol === 'syslogPort' && isLog === rings && { isLog }),
+  }
+  let rulesError: unknown = null
   // A failure must not lose the token, which is returned only once.
-  if (rings && preset !== '')
-    await api.equipment.setRules.mutate({ source: program.id, presets: [preset] }).catch((error) => {
-      presetError = error
+  if (Object.keys(change).length > 0)
+    await api.equipment.setRules.mutate({ source: program.id, ...change }).catch((error) => {
+      rulesError = error
     })
   return {
     program,
     rings,
-    presetError,
+    rulesError,
     url: target && hookAddress(target.origin, channel, token),
     beatUrl: target && program.heartbeat ? heartbeatUrl(target.origin, token) : null,
     isSiteName: target?.isSiteName ?? false,

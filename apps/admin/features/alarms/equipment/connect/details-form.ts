@@ -3,9 +3,9 @@ import { displayNameSchema, nameSchema } from '@holdfast/api/contract/names'
 import type { ProgramView } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
 import * as z from 'zod'
-import { intervalField } from '../../../messaging/tokens/heartbeat-form.ts'
 import { isPort } from '../../inputs/input-text.ts'
 import { addressError } from '../addresses.ts'
+import { intervalField } from '../settings/heartbeat-form.ts'
 import type { Protocol } from './route.ts'
 
 /** The value of `channel` that creates one. */
@@ -29,6 +29,7 @@ const fields = z.object({
   channelName: z.string(),
   rings: z.enum(['yes', 'no']),
   withinMs: z.number(),
+  isLog: z.boolean(),
   /** Empty: none. */
   preset: z.string(),
   interval: intervalField,

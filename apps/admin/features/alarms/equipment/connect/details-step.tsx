@@ -6,7 +6,7 @@ import { t } from '@lingui/core/macro'
 import { Button } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { FailureAlert } from '../../../../components/failures/failure-alert.tsx'
-import { RadioField, SelectField } from '../../../../components/forms/choice-field.tsx'
+import { CheckboxField, RadioField, SelectField } from '../../../../components/forms/choice-field.tsx'
 import { FormDialog } from '../../../../components/forms/form-dialog.tsx'
 import { TextField } from '../../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../../components/forms/use-schema-form.ts'
@@ -14,7 +14,7 @@ import { api, trpc } from '../../../../lib/api.ts'
 import { failureOf } from '../../../../lib/errors.ts'
 import { formatDuration } from '../../../../lib/format.ts'
 import { useAllowed } from '../../../../session/use-session.ts'
-import { HeartbeatField } from '../../../messaging/tokens/heartbeat.tsx'
+import { HeartbeatField } from '../settings/heartbeat.tsx'
 import { useInputs } from '../use-inputs.ts'
 import css from './connect.module.css'
 import { type Created, closedInputs, createEquipment, turnOn } from './create-equipment.ts'
@@ -76,6 +76,7 @@ export function DetailsStep({ route, address, onCreated, onBack, onClose }: Deta
       channelName: '',
       rings: 'yes',
       withinMs: 300_000,
+      isLog: false,
       preset: '',
       interval: '',
       port,
@@ -149,6 +150,13 @@ export function DetailsStep({ route, address, onCreated, onBack, onClose }: Deta
           />
         )}
       </div>
+      {protocol === 'syslogPort' && (
+        <CheckboxField
+          field={form.field('isLog')}
+          label={t`This source sends a log`}
+          description={t`Select this for a server or switch that forwards its whole log. Messages below warning are then ignored. Otherwise, every message counts, whatever its severity.`}
+        />
+      )}
       <div className={css.columns}>
         {form.watch('rings') === 'yes' && presetOptions.length > 0 && (
           <SelectField

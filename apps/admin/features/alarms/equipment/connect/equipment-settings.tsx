@@ -11,7 +11,6 @@ import type { ReactNode } from 'react'
 import { CopyableText } from '../../../../components/copyable-text.tsx'
 import { Facts } from '../../../../components/details/facts.tsx'
 import { FailureAlert } from '../../../../components/failures/failure-alert.tsx'
-/** The values to enter in the equipment, under the names that its own settings use. */
 import { paths } from '../../../../lib/paths.ts'
 import { RenderedText } from '../../../../live/use-node-text.ts'
 import { useAllowed } from '../../../../session/use-session.ts'
@@ -28,13 +27,11 @@ const copyable = (term: string, text: string): Fact => ({
 })
 const noLogin = { term: t`User and password`, value: t`None. If required, enter any.` }
 
+/** The values to enter in the equipment, under the names that its own settings use. */
 const protocolSettings: Record<InputKey, { server: string; facts: (program: ProgramView) => Fact[] }> = {
   syslogPort: {
     server: t`Syslog server`,
-    facts: () => [
-      { term: t`Transport`, value: t`TCP if available, otherwise UDP` },
-      { term: t`Severity`, value: t`Only warnings and worse are posted.` },
-    ],
+    facts: () => [{ term: t`Transport`, value: t`TCP if available, otherwise UDP` }],
   },
   snmpPort: {
     server: t`Trap receiver`,

@@ -12,10 +12,10 @@ import { api, trpc } from '../../../../lib/api.ts'
 import { nodeNow } from '../../../../lib/clock.ts'
 import { RenderedText } from '../../../../live/use-node-text.ts'
 import { useAllowed } from '../../../../session/use-session.ts'
-import { refreshTokens } from '../../../messaging/tokens/refresh.ts'
 import { dropReasons } from '../../inputs/input-text.ts'
 import { equipmentAt, hasEditableAddresses, overlaps } from '../addresses.ts'
 import { refusalsOf } from '../senders/refusals.ts'
+import { refreshSources } from '../use-sources.ts'
 import css from './connect.module.css'
 import type { Protocol } from './route.ts'
 
@@ -25,7 +25,7 @@ const lookBackMs = 60_000
 const advice: Partial<Record<DropReason, string>> = {
   severity: t`The connection works. Test messages are often only informational: trigger a warning or an error.`,
   repeat: t`Wait 1 minute, or trigger a different event.`,
-  unauthenticated: t`Use v2c, or choose “SNMPv3 user” in the equipment’s menu.`,
+  unauthenticated: t`Use v2c, or set the SNMPv3 user in the source’s settings.`,
   malformed: t`Check the protocol and the encryption in the equipment’s settings.`,
 }
 
@@ -50,7 +50,7 @@ export function TestRefusals({ protocol, views, program, isNew }: TestRefusalsPr
         program: program.id,
         networks: isNew ? [address] : [...networks, address],
       }),
-    onSuccess: refreshTokens,
+    onSuccess: refreshSources,
   })
   const isOwn = (address: string) => networks.some((each) => overlaps(each, address))
   const refusals = refusalsOf(views).filter(

@@ -14,7 +14,7 @@ import { polling } from '../../../../lib/connection/polling.ts'
 import { failureOf } from '../../../../lib/errors.ts'
 import { useRouter } from '../../../../lib/failover/use-router.ts'
 import { paths } from '../../../../lib/paths.ts'
-import { HeartbeatCommand } from '../../../messaging/tokens/heartbeat.tsx'
+import { HeartbeatCommand } from '../settings/heartbeat.tsx'
 import { useInputs } from '../use-inputs.ts'
 import { type Arrival, arrivalOf, reachOf } from './arrival.ts'
 import css from './connect.module.css'
@@ -82,14 +82,14 @@ export function TestStep({ route: { protocol, site }, program, created, onClose 
       <ModalHeader title={created ? t`Connect ${name}` : t`Test ${name}`} labelId={id} />
       <ModalBody className={css.stack ?? ''}>
         {created && <Steps current={3} />}
-        {created !== null && created.presetError !== null && (
+        {created !== null && created.rulesError !== null && (
           <Alert
             variant="warning"
             isInline
             component="p"
-            title={t`The preset was not added. Add it on the next page.`}
+            title={t`The preset or the rule for logs was not saved. Check the rules on the next page.`}
           >
-            {failureOf(created.presetError).text}
+            {failureOf(created.rulesError).text}
           </Alert>
         )}
         <div className={css.status} role="status">

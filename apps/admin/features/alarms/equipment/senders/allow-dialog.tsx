@@ -9,9 +9,9 @@ import { FormDialog } from '../../../../components/forms/form-dialog.tsx'
 import { useSchemaForm } from '../../../../components/forms/use-schema-form.ts'
 import { api } from '../../../../lib/api.ts'
 import { useNodes } from '../../../cluster/node/use-nodes.ts'
-import { refreshTokens } from '../../../messaging/tokens/refresh.ts'
 import { hasEditableAddresses } from '../addresses.ts'
 import { ConnectFlow } from '../connect/connect-flow.tsx'
+import { refreshSources } from '../use-sources.ts'
 import type { Refusal } from './refusals.ts'
 
 const schema = z.object({ program: z.string(), replaces: z.boolean() })
@@ -37,7 +37,7 @@ export function AllowDialog({ refusal: { address, key, nodes }, programs, onClos
       if (previous === undefined) return void setChoice({})
       const networks = replaces ? [address] : [...previous, address]
       const changed = await api.tokens.setNetworks.mutate({ program, networks })
-      await refreshTokens()
+      await refreshSources()
       setChoice({ program: changed })
     },
   })
@@ -55,7 +55,7 @@ export function AllowDialog({ refusal: { address, key, nodes }, programs, onClos
         field={form.field('program')}
         label={t`This address belongs to`}
         options={[
-          { value: '', label: t`New equipment` },
+          { value: '', label: t`A new source` },
           ...candidates.map(({ id, displayName }) => ({ value: id, label: displayName })),
         ]}
       />

@@ -1,17 +1,23 @@
 'use client'
 
-import type { InputsView, InputView } from '@holdfast/api/contract/equipment'
+import type { InputOutcome, InputsView, InputView, SourceRulesView } from '@holdfast/api/contract/equipment'
 import type { InputProtocol, Preset } from '@holdfast/api/contract/source-rules'
 import { plural, t } from '@lingui/core/macro'
 import { Alert, Button } from '@patternfly/react-core'
+import { useQuery } from '@tanstack/react-query'
 import { Facts } from '../../../../components/details/facts.tsx'
 import { type Column, DataTable } from '../../../../components/tables/data-table.tsx'
+import { trpc } from '../../../../lib/api.ts'
+import { polling } from '../../../../lib/connection/polling.ts'
 import { formatDateTime } from '../../../../lib/format.ts'
 import { inputTitles } from '../../inputs/input-text.ts'
 import { keyText } from '../../maintenance/key-text.ts'
-import { matchedText, outcomeText, severityTitles } from './rule-text.ts'
+import { matchedText, outcomeText, severityTitles } from '../rules/rule-text.ts'
+import { NewWording } from '../wordings/new-wording.tsx'
 import css from './source.module.css'
-import { fieldsText } from './source.ts'
+import { fieldsText, inputKey, usePreview } from './source.ts'
+
+const refreshMs = 5000
 
 const protocolTitles: Record<InputProtocol, string> = {
   syslog: inputTitles.syslogPort,
@@ -38,15 +44,21 @@ export function MissingInputs({ withheld, missingNodes }: Omit<InputsView, 'inpu
 }
 
 interface InputTableProps {
-  /** Undefined while it loads. */
-  view: InputsView | undefined
-  error: unknown
+  view: SourceRulesView
   presets: readonly Preset[]
   /** Absent if the user may not add a rule. */
   onCreateRule: ((input: InputView) => void) | undefined
 }
 
-export function InputTable({ view, error, presets, onCreateRule }: InputTableProps) {
+export function InputTable({ view, presets, onCreateRule }: InputTableProps) {
+  const { data, error } = useQuery({
+    ...trpc.equipment.inputs.queryOptions({ source: view.source.id }),
+    ...polling(refreshMs),
+    gcTime: 0,
+  })
+  const latest = data?.inputs[0]
+  const preview = usePreview(view, latest ? {} : null, latest && inputKey(latest)).data
+  const currentOutcomes = new Map(preview?.inputs.map((input) => [inputKey(input), input.current]))
   const columns: Column<InputView>[] = [
     {
       key: 'input',
@@ -67,15 +79,19 @@ export function InputTable({ view, error, presets, onCreateRule }: InputTablePro
     {
       key: 'outcome',
       title: t`Outcome`,
-      width: 25,
-      cell: (input) => (
-        <>
-          <span className={css.outcome} data-outcome={input.outcome}>
-            {outcomeText(input)}
-          </span>
-          <div className={css.detail}>{matchedText(input.rule, presets)}</div>
-        </>
-      ),
+      width: 35,
+      cell: (input) => {
+        const current = currentOutcomes.get(inputKey(input))
+        return (
+          <div>
+            <span className={css.outcome} data-outcome={input.outcome}>
+              {outcomeText(input)}
+            </span>
+            <div className={css.detail}>{reasonText(input, current, presets)}</div>
+            {current?.newWording && <NewWording view={view} wording={current.newWording} />}
+          </div>
+        )
+      },
     },
   ]
   if (onCreateRule)
@@ -90,17 +106,17 @@ export function InputTable({ view, error, presets, onCreateRule }: InputTablePro
         </Button>
       ),
     })
-  const isAllWithheld = view !== undefined && view.inputs.length === 0 && view.withheld > 0
+  const isAllWithheld = data !== undefined && data.inputs.length === 0 && data.withheld > 0
   return (
     <div className={css.stack}>
-      {view && <MissingInputs {...view} />}
+      {data && <MissingInputs {...data} />}
       {!isAllWithheld && (
         <DataTable
           label={t`Recent inputs`}
           columns={columns}
-          rows={view?.inputs}
+          rows={data?.inputs}
           error={error}
-          rowKey={({ node, id }) => `${node} ${id}`}
+          rowKey={inputKey}
           expanded={(input) => <InputDetail input={input} />}
           empty={{
             title: t`No inputs yet`,
@@ -110,6 +126,17 @@ export function InputTable({ view, error, presets, onCreateRule }: InputTablePro
       )}
     </div>
   )
+}
+
+/**
+ * The position that a rule had at the time of receipt may now be another rule's, so a number comes only from the current rules.
+ * @param current the input's outcome under the current rules; undefined while it loads, and for staff who may not preview
+ */
+function reasonText(input: InputView, current: InputOutcome | undefined, presets: readonly Preset[]): string {
+  if (current === undefined)
+    return input.rule.origin === 'source' ? t`One of the source’s own rules` : matchedText(input, presets)
+  const [outcome, rule] = [outcomeText(current), matchedText(current, presets)]
+  return outcome === outcomeText(input) ? rule : t`Would now be: ${outcome} (${rule})`
 }
 
 function InputDetail({ input }: { input: InputView }) {

@@ -1,0 +1,190 @@
+/** Converts between a rule and the fields of its form. */
+
+import { formatDeadline } from '@holdfast/api/contract/duration'
+import type { InputView, SourceRulesView } from '@holdfast/api/contract/equipment'
+import type { Priority } from '@holdfast/api/contract/names'
+import {
+  sourceRuleLimits as limits,
+  type RuleAction,
+  type Severity,
+  type SourceExample,
+  type SourceRule,
+  severities,
+  sourceRule,
+} from '@holdfast/api/contract/source-rules'
+import { t } from '@lingui/core/macro'
+import * as z from 'zod'
+import { deadlineOf } from '../../../../components/forms/duration-schema.ts'
+import type { RulesChange } from '../source/source.ts'
+import { ackFields, ackOf, ackValues } from './ack-form.ts'
+
+/** The input or example from which a rule is made. */
+export type RuleExample = Pick<InputView, 'text' | 'body' | 'severity' | 'fields' | 'key'>
+
+export interface FieldCondition {
+  name: string
+  /** 1 value per line. */
+  values: string
+}
+
+const fields = ackFields.extend({
+  action: z.custom<RuleAction>(),
+  /** 1 phrase per line. */
+  phrases: z.string(),
+  fields: z.custom<FieldCondition[]>(),
+  minSeverity: z.custom<Severity>(),
+  maxSeverity: z.custom<Severity>(),
+  key: z.string(),
+  /** Empty: the rule chooses none. */
+  channel: z.string(),
+  /** Empty: the sender's. */
+  priority: z.custom<Priority | ''>(),
+  delay: z.string(),
+  repeats: z.boolean(),
+  readings: z.boolean(),
+  ringAgain: z.string(),
+  latching: z.boolean(),
+  /** The first rule has position 1. */
+  position: z.number(),
+})
+export type RuleForm = z.input<typeof fields>
+
+export const conditionValues = (when: SourceRule['when']) =>
+  ({
+    phrases: when.contains?.join('\n') ?? '',
+    fields: when.fields?.map(({ name, values }) => ({ name, values: values.join('\n') })) ?? [],
+    minSeverity: when.minSeverity ?? 'low',
+    maxSeverity: when.maxSeverity ?? 'urgent',
+  }) satisfies Partial<RuleForm>
+
+export const formOf = ({ when, ack, ...rule }: SourceRule, position: number): RuleForm => ({
+  action: rule.do,
+  ...conditionValues(when),
+  ...ackValues(ack),
+  channel: rule.channel ?? '',
+  key: rule.key ?? '',
+  priority: rule.priority ?? '',
+  delay: rule.delayMs === undefined ? '' : formatDeadline(rule.delayMs),
+  repeats: rule.repeats === true,
+  readings: rule.readings === true,
+  ringAgain: rule.ringAgainMs === undefined ? '' : formatDeadline(rule.ringAgainMs),
+  latching: rule.latching === true,
+  position,
+})
+
+const linesOf = (text: string): string[] => text.split('\n').flatMap((line) => line.trim() || [])
+
+function durationOf(
+  form: RuleForm,
+  name: 'delay' | 'ringAgain',
+  context: z.RefinementCtx,
+): number | undefined {
+  return form[name] === '' ? undefined : deadlineOf(form[name], context, [name])
+}
+
+function ringOptionsOf(form: RuleForm, context: z.RefinementCtx): Partial<SourceRule> {
+  const { priority, ackFrom, repeats, readings, latching } = form
+  const ack = ackOf(form, context)
+  if (form.deadline === '' && ackFrom !== 'any')
+    context.addIssue({
+      code: 'custom',
+      path: ['deadline'],
+      message: t`Enter a deadline, or let any recipient acknowledge.`,
+    })
+  const delayMs = durationOf(form, 'delay', context)
+  const ringAgainMs = repeats || readings ? durationOf(form, 'ringAgain', context) : undefined
+  return {
+    ...(priority && { priority }),
+    ...(ack && { ack }),
+    ...(delayMs !== undefined && { delayMs }),
+    ...(repeats && { repeats }),
+    ...(readings && { readings }),
+    ...(ringAgainMs !== undefined && { ringAgainMs }),
+    ...(latching && { latching }),
+  }
+}
+
+/** The form's field and message for a part of the rule that the contract refuses. */
+function issueOf({ path, message }: z.core.$ZodIssue): { path: string[]; message: string } {
+  const { phrases, values, textLength: length } = limits
+  if (path[0] === 'key')
+    return {
+      path: ['key'],
+      message: t`Enter at most ${length} characters. Braces must enclose the name of a field, as in ${{ example: '{host}' }}.`,
+    }
+  if (path[1] === 'contains')
+    return { path: ['phrases'], message: t`Enter at most ${phrases} lines of up to ${length} characters.` }
+  if (path[1] === 'fields')
+    return {
+      path: ['fields'],
+      message: t`Each field needs a name, and can have up to ${values} values. Names and values have at most ${length} characters.`,
+    }
+  return { path: [path[0] === 'ack' ? 'deadline' : 'action'], message }
+}
+
+export const ruleSchema = fields.transform((form, context): { rule: SourceRule; position: number } => {
+  const { action, minSeverity, maxSeverity, channel, position } = form
+  if (severities.indexOf(minSeverity) > severities.indexOf(maxSeverity))
+    context.addIssue({
+      code: 'custom',
+      path: ['maxSeverity'],
+      message: t`The highest severity must not be below the lowest.`,
+    })
+  const contains = linesOf(form.phrases)
+  const conditions = form.fields.map(({ name, values }) => ({ name: name.trim(), values: linesOf(values) }))
+  const key = hasKey(action) ? form.key.trim() : ''
+  const result = sourceRule.safeParse({
+    when: {
+      ...(contains.length > 0 && { contains }),
+      ...(conditions.length > 0 && { fields: conditions }),
+      ...(minSeverity !== 'low' && { minSeverity }),
+      ...(maxSeverity !== 'urgent' && { maxSeverity }),
+    },
+    do: action,
+    ...(key && { key }),
+    ...(channel && action !== 'ignore' && { channel }),
+    ...(action === 'ring' && ringOptionsOf(form, context)),
+  })
+  for (const issue of result.error?.issues ?? []) context.addIssue({ code: 'custom', ...issueOf(issue) })
+  return result.success ? { rule: result.data, position } : z.NEVER
+})
+
+/** Only a rule that rings or clears names a fault. */
+export const hasKey = (action: RuleAction): boolean => action === 'ring' || action === 'clear'
+
+/** Whether the rule can keep an input from ringing. */
+export const quiets = (rule: SourceRule): boolean => rule.do !== 'ring' || rule.readings === true
+
+export const exampleKey = ({ text, severity = 'normal' }: SourceExample): string => `${severity} ${text}`
+
+/** Adds an example, unless the list has it. */
+export const withExample = (examples: SourceExample[] = [], example: SourceExample): SourceExample[] =>
+  examples.some((each) => exampleKey(each) === exampleKey(example)) ? examples : [...examples, example]
+
+/** Moves, replaces or adds a rule. @param index of the rule to take out; null: none */
+export const withRule = (
+  rules: readonly SourceRule[],
+  index: number | null,
+  { rule, position }: { rule: SourceRule; position: number },
+): SourceRule[] => rules.filter((_, each) => each !== index).toSpliced(position - 1, 0, rule)
+
+/** The change that saves a rule. A rule from an example also keeps the example, and confirms its wording if the rule quiets by words. */
+export function changeOf(
+  { rules, examples = [] }: Pick<SourceRulesView, 'rules' | 'examples'>,
+  index: number | null,
+  draft: { rule: SourceRule; position: number },
+  example: RuleExample | null,
+): RulesChange {
+  const { rule, position } = draft
+  const change = { rules: withRule(rules, index, draft) }
+  const text = example?.body.trim().slice(0, limits.inputTextLength)
+  if (!example || !text) return change
+  const kept = withExample(examples, { text, severity: example.severity })
+  // An example has no fields, so it could not test a rule that needs them.
+  const isKept = kept !== examples && kept.length <= limits.examples && rule.when.fields === undefined
+  return {
+    ...change,
+    ...(quiets(rule) && rule.when.contains && { confirm: [{ position, text }] }),
+    ...(isKept && { examples: kept }),
+  }
+}
