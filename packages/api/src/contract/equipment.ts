@@ -16,7 +16,7 @@ import {
   type Wording,
   wording,
 } from './source-rules.ts'
-import type { DeviceRule } from './tokens.ts'
+import { type DeviceRule, deviceRule } from './tokens.ts'
 
 /** A program that may post or is a device, by ID or name. */
 export const sourceQuery = z.object({ source: reference })
@@ -34,6 +34,10 @@ export const sourceChange = sourceSettings.partial().extend({
   confirm: z.array(confirmedExample).max(sourceRuleLimits.examples).optional(),
 })
 export type SourceChange = z.infer<typeof sourceChange>
+
+/** `tokens.setAlarmRule` saves the alarm rule, but its effect is previewed like that of any other rule. */
+export const previewChange = sourceChange.extend({ alarmRule: deviceRule.nullable().optional() })
+export type PreviewChange = z.infer<typeof previewChange>
 
 export const wordingChange = z.object({
   source: reference,
@@ -125,7 +129,7 @@ export interface EquipmentApi {
   presets(): Promise<{ presets: Preset[] }>
   inputs(query: SourceQuery, caller: Caller): Promise<InputsView>
   /** Saves nothing. */
-  preview(change: SourceChange, caller: Caller): Promise<PreviewView>
+  preview(change: PreviewChange, caller: Caller): Promise<PreviewView>
   wordings(query: SourceQuery, caller: Caller): Promise<{ wordings: WordingView[] }>
   setWordings(change: WordingChange, caller: Caller): Promise<{ confirmed: number; withdrawn: number }>
   /** Of 1 source, or of all. */

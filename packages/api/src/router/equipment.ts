@@ -1,4 +1,10 @@
-import { reviewQuery, sourceChange, sourceQuery, wordingChange } from '../contract/equipment.ts'
+import {
+  previewChange,
+  reviewQuery,
+  sourceChange,
+  sourceQuery,
+  wordingChange,
+} from '../contract/equipment.ts'
 import { procedure, router } from './trpc.ts'
 
 export const equipment = router({
@@ -14,7 +20,7 @@ export const equipment = router({
     .query(({ ctx, input }) => ctx.services.equipment.inputs(input, ctx.caller)),
   // A mutation, because the rules do not fit a URL.
   preview: procedure
-    .input(sourceChange)
+    .input(previewChange)
     .mutation(({ ctx, input }) => ctx.services.equipment.preview(input, ctx.caller)),
   wordings: procedure
     .input(sourceQuery)

@@ -7,7 +7,7 @@ import { useSettled } from '../../../../components/hooks/use-settled.ts'
 import { formatNumber } from '../../../../lib/format.ts'
 import { MissingInputs } from '../source/input-table.tsx'
 import css from '../source/source.module.css'
-import { inputKey, type RulesChange, type SourceProps, usePreview } from '../source/source.ts'
+import { inputKey, type PreviewedChange, type SourceProps, usePreview } from '../source/source.ts'
 import { useSources } from '../use-sources.ts'
 import { faultText, routedOutcomeText } from './rule-text.ts'
 
@@ -15,7 +15,7 @@ export const settleMs = 400
 
 interface PreviewProps extends Pick<SourceProps, 'view'> {
   /** Null: the form is invalid. */
-  change: RulesChange | null
+  change: PreviewedChange | null
   /** Of the edited rule. Its inputs are listed even if their outcome stays. */
   position?: number | undefined
 }
@@ -24,7 +24,7 @@ interface PreviewProps extends Pick<SourceProps, 'view'> {
 export function Preview({ view, change, position }: PreviewProps) {
   const wanted = JSON.stringify(change)
   const settled = useSettled(wanted, settleMs)
-  const { data, error, isPlaceholderData } = usePreview(view, JSON.parse(settled) as RulesChange | null)
+  const { data, error, isPlaceholderData } = usePreview(view, JSON.parse(settled) as PreviewedChange | null)
   const channels = useSources().data?.find(({ id }) => id === view.source.id)?.channels ?? []
   const textsOf = ({ current, changed }: Outcomes) =>
     [routedOutcomeText(current, channels), routedOutcomeText(changed, channels)] as const

@@ -1,6 +1,11 @@
 /** The queries and changes of a source's page. */
 
-import type { InputView, SourceChange, SourceRulesView } from '@holdfast/api/contract/equipment'
+import type {
+  InputView,
+  PreviewChange,
+  SourceChange,
+  SourceRulesView,
+} from '@holdfast/api/contract/equipment'
 import { rulesRefusal } from '@holdfast/api/contract/permissions/programs'
 import type { ProgramView } from '@holdfast/api/contract/tokens'
 import { useQuery } from '@tanstack/react-query'
@@ -8,6 +13,7 @@ import { api, queryClient, trpc } from '../../../../lib/api.ts'
 import { useAllowed } from '../../../../session/use-session.ts'
 
 export type RulesChange = Omit<SourceChange, 'source' | 'version'>
+export type PreviewedChange = Omit<PreviewChange, 'source' | 'version'>
 
 export interface SourceProps {
   program: ProgramView
@@ -35,7 +41,7 @@ export const previewKey = 'rule preview'
  * @param change null pauses the query
  * @param latestInput another value loads it again
  */
-export function usePreview(view: SourceRulesView, change: RulesChange | null, latestInput?: string) {
+export function usePreview(view: SourceRulesView, change: PreviewedChange | null, latestInput?: string) {
   const mayPreview = useAllowed()('equipment.preview')
   const stored = JSON.stringify([view.source.id, view.version, view.alarmRule])
   return useQuery({

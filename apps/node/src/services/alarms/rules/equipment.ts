@@ -4,6 +4,7 @@ import type {
   InputsView,
   InputView,
   Outcomes,
+  PreviewChange,
   PreviewView,
   ReviewQuery,
   ReviewView,
@@ -82,13 +83,14 @@ export class EquipmentService implements Part, EquipmentApi {
     return { ...found, inputs: found.inputs.map(viewOf) }
   }
 
-  async preview({ source, confirm = [], ...change }: SourceChange, caller: Caller): Promise<PreviewView> {
+  async preview({ source, confirm = [], ...change }: PreviewChange, caller: Caller): Promise<PreviewView> {
     const program = this.#program(source)
     demandPresets(change.presets)
     const found = await this.#readableInputs(program, caller)
     const stored = sourceOf(this.#o.directory, program.id)
     const { rules = stored.rules, presets = stored.presets, isLog = stored.isLog } = change
-    const changed: Source = { ...stored, rules, presets, isLog }
+    const { alarmRule = stored.alarmRule } = change
+    const changed: Source = { ...stored, rules, presets, isLog, alarmRule }
     const known = this.#known.of(program)
     const knownAfter = withConfirmed(known, wordingsOf(confirm, rules))
     const outcomesOf = (report: Report): Outcomes => ({
