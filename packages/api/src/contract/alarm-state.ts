@@ -114,8 +114,14 @@ export interface AlarmView extends AlarmRef {
   alarmKey?: string
   /** Display names of the people on duty, while the alarm rings only them. */
   onDuty?: string[]
-  /** The end of the maintenance silence during which the alarm neither rings nor escalates. */
+  /** The end of the maintenance silence or the delay during which the alarm neither rings nor escalates. */
   silencedUntil?: number
+  /** Of an open alarm: the end of its delay. It waits for that if `silencedUntil` is the same time. */
+  delayedUntil?: number
+  /** With `ack.eachRole`: the channel's duty roles, each with the display name of the person who has answered for it. */
+  roles?: { name: string; answeredBy: string | null }[]
+  /** Of an open roll call: the latest report that has joined it. Ring once when it changes, even if the user has answered. */
+  joined?: { id: string; at: number }
   /** The alarm must not ring this user, who can still acknowledge it: because of `onDuty`, `silencedUntil` or `handedBackBy`, or it is cleared and has rung. */
   standby?: true
   /** The current revision asks again because the alarm was taken but not cleared. Its text is unchanged. */

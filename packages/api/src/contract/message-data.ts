@@ -36,8 +36,10 @@ export interface MessageData {
   repeats?: true
   /** An all-clear that did not end the active fault with its key. Pagers do not show it. Only the core sets it. */
   stillActive?: true
-  /** It was sent during a maintenance silence, and notifies nobody. Only a node sets it. */
+  /** It was sent during a maintenance silence or its alarm's delay, and notifies nobody. Only a node sets it. */
   silenced?: true
+  /** With `silenced`: the reason is the delay. */
+  delayed?: true
   /** The message is an escalation step of this alarm; without `ack`, it announces a change of that alarm. Only a node sets it. */
   escalates?: AlarmRef & {
     step: number

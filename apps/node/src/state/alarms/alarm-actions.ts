@@ -28,6 +28,7 @@ import {
 } from './alarm.ts'
 import { askedMembers, audienceOf, isAwaited, recipientsOf } from './alarm-access.ts'
 import { hasPaused, nextState, stateOf } from './alarm-states.ts'
+import { afterRoleAnswer, unansweredRoles } from './role-answers.ts'
 
 const maxLastMissing = 1000
 /**
@@ -68,7 +69,11 @@ export abstract class AlarmActions {
   }
 
   /** Also records a late acknowledgement. @returns false for a repeated one */
-  acknowledge(id: string, acknowledgement: Acknowledgement, { answer, isOutdated }: Reply = {}): boolean {
+  acknowledge(
+    id: string,
+    acknowledgement: Acknowledgement,
+    { answer, isOutdated, duty }: Reply = {},
+  ): boolean {
     const alarm = this.store.get(id)
     if (alarm === undefined) return false
     const help = helpAfter(alarm, acknowledgement, answer)
@@ -78,9 +83,15 @@ export abstract class AlarmActions {
     const answered = { ...alarm, help, closed: reopens ? null : alarm.closed }
     if (help !== alarm.help) this.update(answered, answer === 'help' ? 'help' : 'safe')
     if (isOutdated) return help !== alarm.help
-    this.answer(answered, acknowledgement, true)
+    this.answer(this.#withRoleAnswer(answered, acknowledgement, duty), acknowledgement, true)
     if (alarm.escalates !== null) this.#takeOriginal(alarm, acknowledgement)
     return true
+  }
+
+  #withRoleAnswer(alarm: Alarm, acknowledgement: Acknowledgement, duty?: Reply['duty']): Alarm {
+    const answered = afterRoleAnswer(this.directory, alarm, acknowledgement, duty)
+    if (answered !== alarm) this.update(answered, 'changed')
+    return answered
   }
 
   /** @returns false for a retry, or if the alarm is closed */
@@ -132,7 +143,7 @@ export abstract class AlarmActions {
       ...{ copiedRevision: escalates?.revision ?? null, escalatedHelp: escalates?.help ?? null },
       ...fields,
     }
-    this.store.create({ ...alarm, state: this.#stateFor(alarm) }, this.#members(alarm))
+    this.store.create({ ...alarm, state: this.#stateFor(alarm) }, this.#members(alarm, message.onShift))
     // A site forwards urgent messages first, so an escalation may precede its alarm.
     for (const escalation of escalates ? [alarm] : this.store.escalationsOf(id)) this.#link(escalation)
     // The repeats of 1 fault must not crowd other alarms off a pager.
@@ -158,6 +169,7 @@ export abstract class AlarmActions {
       ...alarm,
       earlier: alarm.taken === null ? alarm.earlier : [],
       ...{ handedBack: null, seenSafe: [] },
+      ...(alarm.fault?.roleAnswers && { fault: { ...alarm.fault, roleAnswers: undefined } }),
       ...{ ...changes, revision: clientId, revisionSeq: position, textSeq },
       ...{ taken: null, closed: null, isEscalationTaken: false },
       firstTakenAt: alarm.firstTakenAt ?? alarm.taken?.at ?? null,
@@ -229,7 +241,7 @@ export abstract class AlarmActions {
       const isRecipient =
         !taken.ack.rollCall && recipientsOf(this.store, this.directory, taken).includes(personNo)
       this.update(taken, 'changed')
-      this.answer(taken, acknowledgement, isRecipient)
+      this.answer(this.#withRoleAnswer(taken, acknowledgement), acknowledgement, isRecipient)
     }
   }
 
@@ -278,20 +290,21 @@ export abstract class AlarmActions {
     return original.closed?.reason ?? (original.isEscalationTaken || isNobodyMissing ? 'acknowledged' : null)
   }
 
-  #members({ channelNo, senderNo }: Alarm): number[] {
-    return this.#audience.members(channelNo).filter((no) => no !== senderNo)
+  #members({ channelNo, senderNo, ack }: Alarm, onShift: readonly number[] = []): readonly number[] {
+    return ack.onShift ? onShift : this.#audience.members(channelNo).filter((no) => no !== senderNo)
   }
 
   /** The stored list has everyone who was asked, including those who have left since. */
-  protected addRecipients(alarm: Alarm): void {
+  protected addRecipients(alarm: Alarm, onShift?: readonly number[]): void {
     const stored = this.store.recipients(alarm.id)
-    const all = new Set([...stored, ...this.#members(alarm)])
+    const all = new Set([...stored, ...this.#members(alarm, onShift)])
     if (all.size > stored.length) this.store.setRecipients(alarm.id, [...all])
   }
 
   #isComplete(alarm: Alarm): boolean {
     const { id, channelNo, help } = alarm
     if (help.length > 0) return false
+    if (alarm.ack.eachRole) return unansweredRoles(this.directory, alarm).length === 0
     const members = askedMembers(this.directory, channelNo)
     const recipients = this.store.recipients(id)
     const start = lastMissing.get(id) ?? 0

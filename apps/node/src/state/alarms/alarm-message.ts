@@ -1,11 +1,12 @@
 import { createHash } from 'node:crypto'
-import { alarmId } from '@holdfast/api/contract/alarm-state'
+import { type AckRequest, alarmId } from '@holdfast/api/contract/alarm-state'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { alarmDataSchema, type FaultData } from '@holdfast/api/contract/operations'
 import type { Directory } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from '../operations/codec.ts'
-import type { AlarmMessage } from './alarm.ts'
+import type { AlarmMessage, DutyData } from './alarm.ts'
+import { askedMembers } from './alarm-access.ts'
 import type { AlarmRows } from './alarm-rows.ts'
 
 /** Identifies a report's content. */
@@ -21,9 +22,27 @@ export const digestOf = (
 
 /** The fields that every node of the core reads. */
 function readableFault(fault: FaultData | undefined, directory: Directory): FaultData | undefined {
-  if (fault === undefined || coreSupports(directory, 'followState')) return fault
-  const { begins, severity, wording, isWholeGroup, reporter, activeS, ...readable } = fault
+  if (fault === undefined) return undefined
+  const { delayMs, ...undelayed } = fault
+  const routed = coreSupports(directory, 'alarmRouting') ? fault : undelayed
+  if (coreSupports(directory, 'followState')) return routed
+  const { begins, severity, wording, isWholeGroup, reporter, activeS, ...readable } = routed
   return readable
+}
+
+/** Keeps the options that apply. If none of the channel's members is on shift, the alarm asks them all. */
+function requestOf(
+  { withinMs, from, rollCall, eachRole, onShift }: AckRequest,
+  { channelNo, personNo, data }: Operation,
+  directory: Directory,
+): Pick<AlarmMessage, 'ack' | 'onShift'> {
+  if (from === 'any') return { ack: { withinMs, from } }
+  const ack = { withinMs, from, ...(rollCall && { rollCall }) }
+  if (!coreSupports(directory, 'alarmRouting')) return { ack }
+  if (eachRole && !rollCall) return { ack: { ...ack, eachRole } }
+  const members = askedMembers(directory, channelNo)
+  const asked = ((data as DutyData).onShift ?? []).filter((no) => no !== personNo && members.has(no))
+  return onShift && asked.length > 0 ? { ack: { ...ack, onShift }, onShift: asked } : { ack }
 }
 
 /**
@@ -42,7 +61,6 @@ export function alarmMessageOf(
   const sender = directory.peopleByNo.get(personNo)
   if (fields === undefined || sender === undefined) return null
   const { ack, escalates } = fields
-  const isRollCall = ack?.rollCall === true && ack.from === 'all'
   const revision = escalates?.revision || (escalates?.id ?? '')
   // The core may have grouped the messages differently from the site that escalated them.
   const original = escalates && (rows.ofRef({ ...escalates, id: revision }) ?? rows.ofRef(escalates))
@@ -55,7 +73,8 @@ export function alarmMessageOf(
     isSilenced: data.silenced === true,
     digest: digestOf(operation, fields),
     fault: readableFault(fields.fault, directory),
-    ack: ack && { withinMs: ack.withinMs, from: ack.from, ...(isRollCall && { rollCall: true }) },
+    hasFormerRules: !coreSupports(directory, 'followState'),
+    ...(ack && requestOf(ack, operation, directory)),
     escalates: escalates && {
       id: original?.id ?? alarmId(escalates),
       step: escalates.step,

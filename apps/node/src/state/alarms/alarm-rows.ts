@@ -35,7 +35,8 @@ interface AlarmRow extends Row<'alarm'> {
 export const alarmRowOf = ({ ack, isMixed, taken, closed, ...same }: Alarm): AlarmRow => ({
   ...same,
   help: same.help.length === 0 ? null : JSON.stringify(same.help),
-  fault: same.fault && JSON.stringify(same.fault),
+  // These 2 options of the request have no columns.
+  fault: same.fault && JSON.stringify({ ...same.fault, eachRole: ack.eachRole, onShift: ack.onShift }),
   earlier: same.earlier.length === 0 ? null : JSON.stringify(same.earlier),
   handedBack: same.handedBack && JSON.stringify(same.handedBack),
   escalatedEarly: same.escalatedEarly && JSON.stringify(same.escalatedEarly),
@@ -66,11 +67,18 @@ function alarmOf(row: AlarmRow): Alarm {
     closedAt,
     ...same
   } = row
+  const { eachRole, onShift, ...fault } = JSON.parse(row.fault ?? '{}')
   return {
     ...same,
-    ack: { withinMs, from: ackFrom, ...(isRollCall === 1 && { rollCall: true }) },
+    ack: {
+      withinMs,
+      from: ackFrom,
+      ...(isRollCall === 1 && { rollCall: true }),
+      ...(eachRole && { eachRole }),
+      ...(onShift && { onShift }),
+    },
     help: row.help === null ? [] : JSON.parse(row.help),
-    fault: row.fault === null ? null : JSON.parse(row.fault),
+    fault: row.fault === null ? null : fault,
     earlier: row.earlier === null ? [] : JSON.parse(row.earlier),
     handedBack: row.handedBack === null ? null : JSON.parse(row.handedBack),
     escalatedEarly: row.escalatedEarly === null ? null : JSON.parse(row.escalatedEarly),

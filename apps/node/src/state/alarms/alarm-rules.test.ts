@@ -3,10 +3,12 @@ import { anna, any, ben, facility, minute, olga, rollCall } from '../../../test/
 import { idOf } from '../machine-fixture.ts'
 import { faultKeyOf, timerOf } from './alarm.ts'
 import { alarmLimits, ringsOnce, stateOf } from './alarm-states.ts'
+import { isAnnounced } from './roll-call.ts'
 
 const hour = 60 * minute
 const repeats = { fault: { ringAgainMs: hour } }
 const readings = { fault: { ringAgainMs: hour, readings: true } }
+const worded = (wording, severity) => ({ fault: { ...readings.fault, wording, severity } })
 const event = { alarmKey: undefined }
 
 function setUp() {
@@ -28,6 +30,11 @@ test.each([
   ['another text of a source that repeats', 0, repeats, { body: 'Pump 2' }, 'ringing'],
   ['a reading', 0, readings, { body: 'Pump 1: 92 C' }, 'taken'],
   ['a reading of a higher priority', 0, readings, { body: 'Pump 1: 120 C', priority: 'urgent' }, 'ringing'],
+  ['a reading with the same wording', 0, worded('a'), { body: 'Pump 1: 92 C' }, 'taken'],
+  ['a text with another wording', 0, worded('a'), { body: 'Pump 1: no power', ...worded('b') }, 'ringing'],
+  ['a reading of a higher severity', 0, worded('a', 4), worded('a', 5), 'ringing'],
+  ['a reading of a lower severity', 0, worded('a', 4), worded('a', 3), 'taken'],
+  ['a report that marks a beginning', 0, repeats, { fault: { ...repeats.fault, begins: true } }, 'ringing'],
   ['the same occurrence a week later', 7 * 24 * 60, { occurrence: 'a' }, {}, 'taken'],
   ['another occurrence', 0, { ...readings, occurrence: 'a' }, { occurrence: 'b' }, 'ringing'],
 ])('a taken fault and %s', (_, minutes, both, second, expected) => {
@@ -287,4 +294,91 @@ test.each([
   expect(alarm(returned)).toMatchObject({ alarmKey: second, timer: alarm(sent).id })
   clear({ alarmKey: third })
   expect([returned, ...others].map(state)).toEqual(['cleared', 'ringing', 'ringing', 'ringing'])
+})
+
+test('texts that repeat in turn under 1 key ring once each, until the fault clears', () => {
+  const { send, alarm, state, texts, answer, clear } = setUp()
+  const [reserve, pressure] = ['Reserve in use', 'Pressure low'].map((body) => () => send(body, repeats))
+  answer(ben, reserve())
+  const second = pressure()
+  expect([alarm(reserve()).revision, texts(second)]).toEqual([null, ['Pressure low']])
+  answer(ben, second)
+  expect([reserve(), pressure(), reserve()].map(state)).toEqual(['taken', 'taken', 'taken'])
+  clear()
+  answer(ben, reserve())
+  expect(state(pressure())).toBe('ringing')
+})
+
+test('a text with another wording does not replace an unacknowledged reading', () => {
+  const { send, texts } = setUp()
+  const first = send('Fridge 9 C', worded('a'))
+  send('Fridge 11 C', worded('a'))
+  send('Fridge: mains failure', worded('b'))
+  expect(texts(first)).toEqual(['Fridge: mains failure', 'Fridge 11 C'])
+})
+
+test('a roll call announces each new fault or text, counts repeats, and keeps its answers', () => {
+  const { send, alarm, texts, answer, clear, rows } = setUp()
+  const report = (body, alarmKey, more) => send(body, { ack: rollCall, alarmKey, ...more })
+  const drill = report('Fire: boiler room', 'boiler')
+  answer(ben, drill, { answer: 'safe' })
+  const rings = (...args) => {
+    const { ref } = report(...args)
+    return isAnnounced(alarm(drill), ref.id)
+  }
+  expect([
+    rings('Fire: ICU', 'icu'),
+    rings('Fire: boiler room', 'Boiler'),
+    rings('Fire: ICU', 'icu'),
+    rings('Fire: ICU', 'icu 2'),
+    rings('Fire: ICU', 'icu', { priority: 'urgent' }),
+    rings('Fire: ICU', 'icu', { fault: { begins: true } }),
+  ]).toEqual([true, false, false, true, true, true])
+  clear({ alarmKey: 'icu' })
+  expect([rings('Fire: ICU', 'icu 2'), rings('Fire: ICU', 'icu')]).toEqual([false, true])
+  expect([rows.countAcknowledged(alarm(drill).id), texts(drill)]).toEqual([
+    1,
+    ['Fire: ICU', 'Fire: boiler room'],
+  ])
+  expect(answer(olga, drill, { answer: 'safe' }).code).toBeUndefined()
+})
+
+const delayed = (more) => ({ fault: { delayMs: minute, severity: 4, ...more } })
+
+test('a fault that clears within its delay ends, unless it is latching, and notifies nobody', () => {
+  const { send, state, clear, wait, rows } = setUp()
+  const play = (activeMs, more) => {
+    const sent = send('Door open', { ...delayed(more), alarmKey: `${activeMs}` })
+    wait(activeMs)
+    const cleared = clear({ alarmKey: `${activeMs}` })
+    return [state(sent), ...[sent, cleared].map(({ seq }) => rows.message(1, seq).data.silenced)]
+  }
+  expect([play(59_000), play(61_000), play(1000, { latching: true })]).toEqual([
+    ['ended', true, true],
+    ['cleared', true, undefined],
+    ['cleared', true, undefined],
+  ])
+})
+
+test('further reports keep the end of a delay, unless they are worse or have none', () => {
+  const { send, alarm, wait, answer } = setUp()
+  const ends = [delayed(), delayed({ severity: 5 }), {}].map((second, n) => {
+    const first = send('Door open', { ...delayed(), alarmKey: `${n}` })
+    wait(1000)
+    send('Door still open', { ...second, alarmKey: `${n}` })
+    return alarm(first).fault.delayedUntil === first.at + minute
+  })
+  expect(ends).toEqual([true, false, false])
+  answer(ben, send('Door open', delayed()))
+  expect(alarm(send('Door open', delayed({ severity: 5 }))).fault.delayedUntil).toBeUndefined()
+})
+
+test('a brief return does not end a cleared alarm that nobody has acknowledged', () => {
+  const { send, state, clear, wait } = setUp()
+  const first = send('Door open', delayed())
+  wait(2 * minute)
+  clear()
+  const brief = send('Door open', delayed())
+  clear()
+  expect([first, brief].map(state)).toEqual(['cleared', 'ended'])
 })

@@ -1,49 +1,52 @@
 /** Applies reports and all-clears by the table in alarm-states.ts. */
 import type { AckRequest, CloseReason } from '@holdfast/api/contract/alarm-state'
+import type { MessageData } from '@holdfast/api/contract/message-data'
 import {
   type Acknowledgement,
   type Alarm,
   type AlarmEdit,
   type AlarmEnd,
   type AlarmMessage,
-  type Fault,
   isAnswerable,
+  isDelayed,
   type Reply,
-  strictestTerms,
   timerOf,
 } from './alarm.ts'
-import { isAbout, membersAfter, remainingMembers, unresolvedMembers } from './alarm-members.ts'
-import {
-  alarmLimits,
-  hasPaused,
-  isWaiting,
-  type ReportAction,
-  reportAction,
-  stateOf,
-} from './alarm-states.ts'
+import { isForSummary, type Match, matchOf } from './alarm-match.ts'
+import { isAbout, unresolvedMembers } from './alarm-members.ts'
+import { delayAfter, limited, newFault, reported, textsOf } from './alarm-reports.ts'
+import { isWaiting, stateOf } from './alarm-states.ts'
 import { OperatorActions } from './operator-actions.ts'
+import { joinedAfter } from './roll-call.ts'
 
-interface Match {
-  alarm: Alarm
-  /** `note`: the message asks for nothing, and is only counted. */
-  action: ReportAction | 'note'
-}
+const delayed = { silenced: true, delayed: true } as const
 
 export class AlarmRules extends OperatorActions {
-  /** The fields that a message gains from the alarm that it joins or names. */
-  joinData(message: AlarmMessage): { joins: number; repeats?: true } | { stillActive: true } | undefined {
-    if (message.allClear) return this.#leavesActive(message) ? { stillActive: true } : undefined
-    const match = this.#match(message)
-    if (match === undefined || match.action === 'open' || match.action === 'resume') return undefined
+  /** The fields that a message gains from the alarm that it opens, joins or names. */
+  joinData(
+    message: AlarmMessage,
+  ): Pick<MessageData, 'joins' | 'repeats' | 'stillActive' | keyof typeof delayed> {
+    if (message.allClear) {
+      if (this.#leavesActive(message)) return { stillActive: true }
+      const cleared = this.clearedBy(message).filter((alarm) => stateOf(alarm) !== 'ended')
+      return cleared.length > 0 && cleared.every((alarm) => isTransient(alarm, message)) ? delayed : {}
+    }
+    const match = matchOf(this.store, message)
+    const waits = delayAfter(message, match) !== undefined && !message.isSilenced && delayed
+    if (match === undefined || match.action === 'open' || match.action === 'resume') return { ...waits }
     const { alarm, action } = match
-    return { joins: alarm.seq, ...(action === 'count' && alarm.taken !== null && { repeats: true }) }
+    return {
+      joins: alarm.seq,
+      ...waits,
+      ...(action === 'count' && alarm.taken !== null && { repeats: true }),
+    }
   }
 
   /** Applies a new message. @returns the ID of the alarm that it opened or joined */
   post(message: AlarmMessage): string | undefined {
     if (message.allClear) return void this.#clear(message)
-    const { ack, at, position, clientId } = message
-    const match = this.#match(message)
+    const { ack, at, position, clientId, onShift } = message
+    const match = matchOf(this.store, message)
     if (match === undefined || match.action === 'open' || match.action === 'resume')
       return ack && this.#openFor(message, ack, match)
     const { alarm, action } = match
@@ -51,12 +54,17 @@ export class AlarmRules extends OperatorActions {
     if (action === 'note') this.update({ ...alarm, grouped }, 'grouped')
     else {
       const reportedAt = Math.max(at, alarm.reportedAt ?? 0)
-      const changes = { grouped, reportedAt, clearedAt: null, ...reported(alarm, message, action) }
+      const changes = { grouped, reportedAt, clearedAt: null, ...reported(message, match) }
+      const changed = { ...alarm, ...changes }
+      // When everyone is asked again, the shift that has left is not missing.
+      if (action === 'revise' && changed.ack.onShift)
+        this.store.setRecipients(
+          alarm.id,
+          alarm.help.map(({ personNo }) => personNo),
+        )
+      if (alarm.closed === null) this.addRecipients(changed, onShift)
       if (action === 'revise') this.revise(alarm, { clientId, position, textSeq: position, at }, changes)
-      else {
-        if (alarm.closed === null) this.addRecipients(alarm)
-        this.update({ ...alarm, ...changes }, 'grouped')
-      }
+      else this.update(changed, 'grouped')
     }
     return alarm.id
   }
@@ -88,45 +96,19 @@ export class AlarmRules extends OperatorActions {
     return ends && this.#end(alarm, reason)
   }
 
-  #match(message: AlarmMessage): Match | undefined {
-    const { ack, allClear, escalates, isFromPerson, isSilenced, at } = message
-    if (allClear || escalates) return undefined
-    const rollCall =
-      ack?.rollCall && !isFromPerson && !isSilenced && this.store.openCollector(message, 'roll-call')
-    if (rollCall) {
-      const isOver = rollCall.clearedAt !== null || hasPaused(rollCall, at)
-      return { alarm: rollCall, action: isOver ? 'revise' : 'count' }
-    }
-    const alarm = this.#latestAbout(message)
-    if (ack === undefined) return alarm?.closed === null ? { alarm, action: 'note' } : undefined
-    const match = alarm && { alarm, action: reportAction(alarm, message) }
-    const summary =
-      alarm?.closed !== null && isForSummary(message) && this.store.openCollector(message, 'summary')
-    return summary ? { alarm: summary, action: 'revise' } : match
-  }
-
-  /** Without a key, the text identifies a program's fault. Each alarm that a person raises is a new one. */
-  #latestAbout(message: AlarmMessage): Alarm | undefined {
-    const { alarmKey, digest, isFromPerson } = message
-    if (alarmKey === undefined && isFromPerson) return undefined
-    const alarm =
-      alarmKey === undefined
-        ? this.store.openWithDigest(message, digest)
-        : this.store.latestWithKey(message, alarmKey)
-    return alarm?.isMixed || alarm?.fault?.summary ? undefined : alarm
-  }
-
   #openFor(message: AlarmMessage, ack: AckRequest, match: Match | undefined): string {
     if (isForSummary(message))
       return this.open(message, { withinMs: ack.withinMs, from: 'any' }, { fault: { summary: true } })
-    this.#end(match?.alarm, 'replaced')
     const { at, senderNo } = message
-    const fault = faultOf(message)
-    const resumed = match?.action === 'resume' && {
-      ...reported(match.alarm, message, 'resume'),
+    const fault = newFault(message, match)
+    // A return may clear again before its delay is over, so it must not take the place of an alarm that nobody has seen.
+    const previous = match?.action === 'resume' && fault.delayedUntil !== undefined ? undefined : match
+    this.#end(previous?.alarm, 'replaced')
+    const resumed = previous?.action === 'resume' && {
+      ...reported(message, previous),
       textSeq: message.position,
-      timer: timerOf(match.alarm),
-      escalatedEarly: match.alarm.escalatedEarly,
+      timer: timerOf(previous.alarm),
+      escalatedEarly: previous.alarm.escalatedEarly,
     }
     const isOver = message.fault?.isOver && !fault.latching && !ack.rollCall
     return this.open(message, ack, {
@@ -138,6 +120,10 @@ export class AlarmRules extends OperatorActions {
 
   #clear(message: AlarmMessage): void {
     const { isSilenced } = message
+    const rollCall = this.store.openCollector(message, 'roll-call')
+    const joined = rollCall && joinedAfter(rollCall, message)
+    if (rollCall && joined?.length !== rollCall.fault?.joined?.length)
+      this.update({ ...rollCall, fault: { ...rollCall.fault, joined } }, 'changed')
     for (const alarm of this.clearedBy(message)) {
       if (!isAbout(message, alarm)) continue
       const members = unresolvedMembers(alarm, message)
@@ -145,10 +131,12 @@ export class AlarmRules extends OperatorActions {
         this.update({ ...alarm, fault: { ...alarm.fault, members } }, 'changed')
         continue
       }
+      const wasBrief = isTransient(alarm, message)
       // A fault that came and went during maintenance concerns nobody, even if it is latching.
       const wasTest = isSilenced === true && alarm.wasSilenced && alarm.help.length === 0
-      this.recordAllClear(alarm, message, alarm.closed === null && (wasTest || this.endsAtAllClear(alarm)))
-      if (isSilenced) this.#end(this.store.get(alarm.id), 'ended')
+      const closes = alarm.closed === null && (wasTest || wasBrief || this.endsAtAllClear(alarm))
+      this.recordAllClear({ ...alarm, wasSilenced: alarm.wasSilenced || wasBrief }, message, closes)
+      if (isSilenced || wasBrief) this.#end(this.store.get(alarm.id), 'ended')
     }
   }
 
@@ -169,12 +157,9 @@ export class AlarmRules extends OperatorActions {
   }
 }
 
-const isEvent = ({ alarmKey, fault }: AlarmMessage): boolean =>
-  alarmKey === undefined || fault?.event === true
-
-/** No all-clear can tell whether an event is still active at the end of a silence, so 1 alarm lists them all. */
-const isForSummary = (message: AlarmMessage): boolean =>
-  message.isSilenced === true && !message.isFromPerson && !message.escalates && isEvent(message)
+/** A fault that clears before its delay is over concerns nobody. */
+const isTransient = (alarm: Alarm, allClear: AlarmMessage): boolean =>
+  alarm.closed === null && isDelayed(alarm, allClear.at) && !alarm.fault?.latching && alarm.help.length === 0
 
 const isSameReturn = (alarm: Alarm, latest: Alarm): boolean =>
   timerOf(latest) === timerOf(alarm) &&
@@ -182,41 +167,3 @@ const isSameReturn = (alarm: Alarm, latest: Alarm): boolean =>
   latest.ack.from === 'any' &&
   latest.priority === alarm.priority &&
   textsOf(latest).every(([, digest]) => textsOf(alarm).some(([, shown]) => shown === digest))
-
-const textsOf = ({ earlier, textSeq, seq, digest }: Alarm): Alarm['earlier'] => [
-  ...earlier,
-  [textSeq ?? seq, digest],
-]
-
-/** Above the limit, the first text stays, because it often names the cause. */
-const limited = (texts: Alarm['earlier']): Alarm['earlier'] =>
-  texts.toSpliced(1, Math.max(0, texts.length - alarmLimits.earlierTexts))
-
-function faultOf(message: AlarmMessage, alarm?: Alarm): Fault {
-  const { event, readings, latching = alarm?.fault?.latching } = message.fault ?? {}
-  return {
-    ...(event && { event }),
-    ...(readings && { readings }),
-    ...(latching && { latching }),
-    ...(alarm && message.priority < alarm.priority && { loweredTo: message.priority }),
-    ...membersAfter(alarm, message),
-  }
-}
-
-/** The fields that a further report changes. A text stays visible until it is acknowledged, or a reading replaces it. */
-function reported(alarm: Alarm, message: AlarmMessage, action: ReportAction): Partial<Alarm> {
-  const { digest, position, alarmKey = null, fault } = message
-  const isReplaced = fault?.readings && !alarm.ack.rollCall && remainingMembers(alarm, message).length === 0
-  const isAcknowledged = alarm.taken !== null && (action !== 'count' || alarm.closed !== null)
-  const kept = isAcknowledged ? [] : isReplaced ? alarm.earlier : textsOf(alarm)
-  const texts = { digest, earlier: limited(kept.filter(([, each]) => each !== digest)) }
-  // The key of its latest event keeps a summary under that event's silence.
-  if (alarm.fault?.summary)
-    return { ...texts, alarmKey, priority: Math.max(alarm.priority, message.priority) }
-  return {
-    ...texts,
-    ...strictestTerms(alarm, message),
-    ...(digest !== alarm.digest && { textSeq: position }),
-    fault: faultOf(message, alarm),
-  }
-}

@@ -8,6 +8,8 @@ export const alarmLimits = {
   openAlarms: 5000,
   /** Of 1 alarm. */
   earlierTexts: 20,
+  /** The texts that a source may repeat in turn under 1 key. Fewer than `earlierTexts`, so that an unacknowledged one is still shown. */
+  otherTexts: 10,
   /** After a source has been silent for this long, its next report asks everyone again: a drill's answers must not count for a fire. */
   rollCallPauseMs: 3_600_000,
 } as const
@@ -74,20 +76,42 @@ export function needsClearing(alarm: Alarm): boolean {
 export const reportAction = (alarm: Alarm, message: AlarmMessage): ReportAction =>
   actions[alarm.closed === null ? 'ringing' : stateOf(alarm)][kindOf(alarm, message)]
 
+/** Whether the priority, or the sender's own severity, is above that of the previous report. */
+export const isWorse = ({ fault, priority }: Alarm, message: AlarmMessage): boolean =>
+  message.priority > (fault?.loweredTo ?? priority) ||
+  (message.fault?.severity ?? 0) > (fault?.severity ?? Infinity)
+
+/** Without a wording, a format's specification says that the text is a reading. */
+export const isReadingOf = (alarm: Alarm, { fault }: AlarmMessage): boolean =>
+  fault?.readings === true && (fault.wording === undefined || fault.wording === alarm.fault?.wording)
+
+/** Equal for a text and its readings. */
+export const textIdOf = ({ fault, digest }: Alarm | AlarmMessage): string | null => fault?.wording ?? digest
+
+/** Whether a source that repeats has returned to one of the fault's previous texts, as a panel does that lists them in turn. */
+export const recurs = (alarm: Alarm, message: AlarmMessage): boolean =>
+  message.fault?.ringAgainMs !== undefined &&
+  !message.fault.begins &&
+  alarm.clearedAt === null &&
+  (alarm.fault?.otherTexts?.includes(textIdOf(message) ?? '') ?? false)
+
 function kindOf(alarm: Alarm, message: AlarmMessage): ReportKind {
   const { ack } = strictestTerms(alarm, message)
   const isStricter =
-    message.priority > (alarm.fault?.loweredTo ?? alarm.priority) ||
     ack.withinMs < alarm.ack.withinMs ||
     ack.from !== alarm.ack.from ||
-    ack.rollCall !== alarm.ack.rollCall
+    ack.rollCall !== alarm.ack.rollCall ||
+    ack.eachRole !== alarm.ack.eachRole
   // A person who asks everyone again wants new answers.
-  if (isStricter || (message.isFromPerson && ack.from === 'all')) return 'change'
+  if (isStricter || isWorse(alarm, message) || (message.isFromPerson && ack.from === 'all')) return 'change'
   const members = membersOf(message)
   const active = new Map(alarm.fault?.members)
-  const isReading = message.fault?.readings && members.every(([name, since]) => active.get(name) === since)
-  if (message.digest !== alarm.digest && !isReading) return 'change'
-  if (hasRestarted(alarm, message)) return 'repeat'
+  const isOldNews =
+    (isReadingOf(alarm, message) || recurs(alarm, message)) &&
+    members.every(([name, since]) => active.get(name) === since)
+  if (message.digest !== alarm.digest && !isOldNews) return 'change'
+  // The answers so far were about the previous occurrence.
+  if (message.fault?.begins || hasRestarted(alarm, message)) return alarm.taken === null ? 'repeat' : 'change'
   const isNamed = members.length > 0 && members.every(([, since]) => since !== '')
   const takenMs = Math.max(0, message.at - (alarm.closed?.at ?? message.at))
   return isNamed || takenMs < (message.fault?.ringAgainMs ?? 0) ? 'known' : 'repeat'

@@ -10,6 +10,7 @@ import { mayShelve, sourceSilenceRefusal } from '../duty/silences.ts'
 import { type Alarm, faultKeyOf, isReopened, queuedPositions, revisionOf, senderIdOf } from './alarm.ts'
 import { canManageAlarm, observedSource, operationRefusal } from './alarm-access.ts'
 import { isWaiting, needsClearing, stateOf } from './alarm-states.ts'
+import { askedRoles } from './role-answers.ts'
 
 /** The fields of a view that are the same for every user. */
 export type SharedAlarmView = Omit<AlarmView, 'mine' | 'canManage' | 'actions'>
@@ -48,6 +49,7 @@ export function sharedAlarmView(
     (each) => each && actor(each.personNo, each.at),
   )
   const channel = directory.channelsByNo.get(alarm.channelNo)
+  const [delayedUntil, latest] = [alarm.fault?.delayedUntil, alarm.fault?.joined?.at(-1)]
   return {
     ...alarmRefOf(directory, alarm),
     ...{ seq, at, ack, step, grouped },
@@ -58,6 +60,9 @@ export function sharedAlarmView(
       escalates: { id: alarm.escalates, isHelp: alarm.escalatedHelp !== null },
     }),
     ...(alarm.fault?.summary && { summary: true }),
+    ...(closed === null && delayedUntil !== undefined && { delayedUntil }),
+    ...(closed === null && latest?.message && { joined: { id: latest.message, at: latest.at } }),
+    ...(ack.eachRole && { roles: rolesOf(directory, alarm) }),
     ...(earlierTexts.length > 0 && { earlierTexts }),
     ...(nodeTexts.length > 0 && { nodeTexts }),
     ...(files.length > 0 && { files }),
@@ -77,6 +82,12 @@ export function sharedAlarmView(
     closed: closed && { reason: closed.reason, at: closed.at, by: actor(closed.by, closed.at) },
   }
 }
+
+const rolesOf = (directory: Directory, alarm: Alarm): NonNullable<AlarmView['roles']> =>
+  askedRoles(directory, alarm).map(({ id, name }) => ({
+    name,
+    answeredBy: directory.peopleByNo.get(alarm.fault?.roleAnswers?.[id] ?? 0)?.displayName ?? null,
+  }))
 
 /** Clearing is offered for a taken alarm, and for any alarm that rings again. */
 export function clearingFields(

@@ -94,7 +94,8 @@ export interface Sighting {
 }
 
 /** What the alarm's reports said about it. */
-export interface Fault extends Pick<FaultData, 'event' | 'readings' | 'latching' | 'isOver' | 'activeS'> {
+export interface Fault
+  extends Pick<FaultData, 'event' | 'readings' | 'latching' | 'isOver' | 'activeS' | 'severity' | 'wording'> {
   /** It collects the events of a maintenance silence. */
   summary?: true | undefined
   /** The last `clearAlarm`. It applies while `at` is the alarm's `clearedAt`. */
@@ -105,6 +106,40 @@ export interface Fault extends Pick<FaultData, 'event' | 'readings' | 'latching'
   members?: FaultData['members']
   /** By member, the monitor that last reported it. */
   reporters?: Record<string, string> | undefined
+  /** The wordings or digests of the fault's previous texts, while its source repeats. Each is acknowledged or still shown. */
+  otherTexts?: string[] | undefined
+  /** It rings nobody before this time, as during a silence. */
+  delayedUntil?: number | undefined
+  /** Of a source's roll call, oldest first. */
+  joined?: JoinedReport[] | undefined
+  /** With `ack.eachRole`: by role ID, the person who has answered for it. */
+  roleAnswers?: Record<string, number> | undefined
+}
+
+/** A report in a roll call. Its key, text and client ID are hashed, because the row outlasts a deleted message. */
+export interface JoinedReport {
+  name: string
+  content: string
+  at: number
+  priority: number
+  severity?: number | undefined
+  /** Absent: it asked everyone. */
+  message?: string
+}
+
+/** A duty role as the node that proposes an answer sees it. */
+export interface RoleHolders {
+  role: string
+  holders: number[]
+  reachable: number[]
+}
+
+/** The `data` that the proposing node adds, because the state machine reads neither time zones nor connections. */
+export interface DutyData {
+  /** Of an acknowledgement: the roles that its channel rings first. */
+  duty?: RoleHolders[]
+  /** Of a message with `ack.onShift`: the people who hold a duty role. */
+  onShift?: number[]
 }
 
 export interface HelpRequest {
@@ -119,6 +154,7 @@ export interface Reply {
   answer?: Answer | undefined
   /** Its author has not seen the current content, so only a request for help counts. */
   isOutdated?: boolean
+  duty?: DutyData['duty']
 }
 export type Collector = 'roll-call' | 'summary'
 export type Origin = Pick<Alarm, 'channelNo' | 'senderNo'>
@@ -130,6 +166,10 @@ export interface AlarmMessage extends Origin, Pick<Alarm, 'id' | 'seq' | 'priori
   digest: string
   isFromPerson: boolean
   isSilenced?: boolean
+  /** A core node lacks the feature `followState`. */
+  hasFormerRules?: boolean
+  /** With `ack.onShift`: the people whom it asks. Never empty. */
+  onShift?: readonly number[] | undefined
   ack?: AckRequest | undefined
   alarmKey?: string | undefined
   occurrence?: string | undefined
@@ -244,6 +284,10 @@ export const isClearable = (alarm: Alarm): boolean =>
     alarm.escalates === null &&
     (alarm.closed === null ? isReopened(alarm) : isAnswerable(alarm)))
 
+/** Whether the alarm still waits for its fault to last. */
+export const isDelayed = ({ fault }: Pick<Alarm, 'fault'>, at: number): boolean =>
+  at < (fault?.delayedUntil ?? 0)
+
 export const isCollector = ({ ack, fault }: Alarm, kind: Collector): boolean =>
   kind === 'summary' ? fault?.summary === true : ack.rollCall === true
 
@@ -258,12 +302,16 @@ export const faultKeyOf = ({
 
 export function strictestTerms(alarm: Alarm, message: AlarmMessage): Pick<Alarm, 'priority' | 'ack'> {
   const { ack = alarm.ack } = message
+  const forAll = [alarm.ack, ack].filter(({ from }) => from === 'all')
+  const isShared = (flag: 'eachRole' | 'onShift') => forAll.length > 0 && forAll.every((each) => each[flag])
   return {
     priority: Math.max(alarm.priority, message.priority),
     ack: {
       withinMs: Math.min(alarm.ack.withinMs, ack.withinMs),
       from: ack.from === 'all' ? 'all' : alarm.ack.from,
       ...((alarm.ack.rollCall || ack.rollCall) && { rollCall: true }),
+      ...(isShared('eachRole') && { eachRole: true }),
+      ...(isShared('onShift') && { onShift: true }),
     },
   }
 }

@@ -8,6 +8,7 @@ import {
   type AlarmStore,
   type Answer,
   covers,
+  type DutyData,
   isReplacedCopy,
 } from '../alarms/alarm.ts'
 import {
@@ -141,7 +142,8 @@ export function withAlarm(
   const place = { seq: channel.head + 1, position: channel.head + 1, at: timeOf(applying, operation) }
   const message = alarmMessageOf(operation, place, alarms, applying.directory)
   if (message === null) return append(operation.data)
-  const stored = append({ ...operation.data, ...alarms.rules.joinData(message) })
+  const { onShift: _, ...data } = operation.data
+  const stored = append({ ...data, ...alarms.rules.joinData(message) })
   const hasOpened = !stored.duplicate && alarms.rules.post(message) === message.id
   if (hasOpened && alarms.countOpen(message) > alarmLimits.openAlarms)
     alarms.rules.close(alarms.leastUrgent(message, message.id)?.id ?? '', 'expired', applying.at, null)
@@ -203,7 +205,11 @@ export function applyAlarmOperation(
   const { rules } = alarms
   const isNew =
     name === 'acknowledge'
-      ? rules.acknowledge(alarm.id, { personNo, at, site }, { answer, isOutdated })
+      ? rules.acknowledge(
+          alarm.id,
+          { personNo, at, site },
+          { answer, isOutdated, duty: (data as DutyData | undefined)?.duty },
+        )
       : performOnAlarm(operation, alarm, { ...by, source: alarms, rules, directory, at, site })
   if (name === 'cancelAlarm') announceCancellation(applying, alarm)
   return isNew ? { seq } : { seq, duplicate: true }

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { MessagePost } from '@holdfast/api/contract/messages'
+import { priorities } from '@holdfast/api/contract/names'
 import type { FaultData } from '@holdfast/api/contract/operations'
 import type { SourceSettings } from '@holdfast/api/contract/source-rules'
 import type { DeviceRule } from '@holdfast/api/contract/tokens'
@@ -130,13 +131,15 @@ export class TestFacility {
     const latest = (matches: (message: (typeof log)[number], digest: string) => boolean) => {
       const digests = log.map((message) => digestOf({ body: message.text }, message))
       const index = log.slice(0, applied).findLastIndex((message, n) => matches(message, digests[n] ?? ''))
-      if (index < 0) return undefined
-      const state = log[index]?.allClear ? 'ended' : index < this.taken ? 'taken' : 'ringing'
+      const message = log[index]
+      if (message === undefined) return undefined
+      const { id, at, ack = { withinMs: 1000, from: 'any' }, occurrence, fault } = message
+      const state = message.allClear ? 'ended' : index < this.taken ? 'taken' : 'ringing'
+      const members = fault?.members ?? (occurrence === undefined ? [] : [['', occurrence]])
       return {
-        id: `p_1 ${log[index]?.id}`,
-        state,
-        digest: digests[index],
-        closed: state === 'ringing' ? null : {},
+        ...{ id: `p_1 ${id}`, state, digest: digests[index], ack, reportedAt: at, clearedAt: null },
+        ...{ priority: priorities.indexOf(message.priority ?? 'normal'), fault: { ...fault, members } },
+        ...{ closed: state === 'ringing' ? null : { at }, taken: state === 'taken' ? { at } : null },
       }
     }
     const latestWithKey = (_: unknown, key: string) => latest(({ alarmKey }) => alarmKey === key)

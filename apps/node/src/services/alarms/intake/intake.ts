@@ -148,7 +148,13 @@ export class Intake implements Part {
         sharedAddress: this.#sharedAddress,
       })
     })
-    const shared = { sleep: (ms: number) => sleep(ms), isEdge: false, ...options, drops: this.#drops }
+    const shared = {
+      sleep: (ms: number) => sleep(ms),
+      isEdge: false,
+      ...options,
+      drops: this.#drops,
+      listeningSince: options.clock.monotonic(),
+    }
     const poster = new AlarmPoster({ ...shared, journal: spool.journal })
     const hasToken = (id: string) => this.#hasToken(this.#devicePrograms().get(id))
     this.#dispatcher = new Dispatcher({ ...shared, spool, poster, hasToken })
@@ -162,7 +168,7 @@ export class Intake implements Part {
       known: this.known,
     })
     this.faults = new NodeFaults({ ...shared, spool, submitter: this.submitter })
-    this.#announcer = new SpoolAnnouncer({ ...options, spool, poster, hasToken })
+    this.#announcer = new SpoolAnnouncer({ ...shared, spool, poster, hasToken })
     this.jobs.push(this.#announcer.job)
   }
 

@@ -7,8 +7,15 @@ import type { MessageData } from '@holdfast/api/contract/message-data'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import { durationValue, msg, type NodeText, timeValue } from '@holdfast/api/contract/node-text'
 import type { Clock } from '../../../platform/clock.ts'
-import { type AlarmSource, faultKeyOf, type Origin } from '../../../state/alarms/alarm.ts'
-import { stateOf } from '../../../state/alarms/alarm-states.ts'
+import {
+  type AlarmMessage,
+  type AlarmSource,
+  faultKeyOf,
+  isUnderKey,
+  type Origin,
+} from '../../../state/alarms/alarm.ts'
+import { matchOf } from '../../../state/alarms/alarm-match.ts'
+import { recurs, stateOf } from '../../../state/alarms/alarm-states.ts'
 import type { ChannelRecord, Directory } from '../../../state/directory.ts'
 import { matches } from '../../../state/duty/silences.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
@@ -27,10 +34,17 @@ export const outdatedNote = msg`This all-clear closes no alarm, because the faul
 
 export interface FieldContext {
   directory: Directory
-  liveAlarms: { readonly overlay: Pick<AlarmSource, 'latestWithKey' | 'openWithDigest' | 'unclearedWithKey'> }
+  liveAlarms: {
+    readonly overlay: Pick<
+      AlarmSource,
+      'latestWithKey' | 'openWithDigest' | 'openCollector' | 'unclearedWithKey'
+    >
+  }
   roster: Pick<Roster, 'silences'>
   alarmAges: Pick<AlarmAges, 'has'>
   clock: Pick<Clock, 'monotonic' | 'now'>
+  /** The monotonic time since which this node receives input. */
+  listeningSince: number
 }
 
 export type AlarmFields = Pick<MessageData, 'ack' | 'alarmKey' | 'occurrence' | 'allClear' | 'fault'> & {
@@ -39,8 +53,33 @@ export type AlarmFields = Pick<MessageData, 'ack' | 'alarmKey' | 'occurrence' | 
 
 type Channel = Pick<ChannelRecord, 'id' | 'no'>
 
-/** The alarm with the keys that it uses in a channel. They differ from its own while an active alarm has a key of an earlier release. */
-export function inChannel<T extends SpooledAlarm>(context: FieldContext, alarm: T, channel: Channel): T {
+/** The alarm with the terms that depend on a channel's alarms. */
+export function inChannel<T extends SpooledAlarm>(context: FieldContext, received: T, channel: Channel): T {
+  const alarm = withKeysInUse(context, received, channel)
+  if (!followsGap(context, alarm, channel)) return alarm
+  return { ...alarm, terms: { ...alarm.terms, fault: { ...alarm.terms.fault, begins: true } } }
+}
+
+/** Whether the fault was last reported before this node started, so that its all-clear and its return may both have been missed. */
+function followsGap(context: FieldContext, alarm: SpooledAlarm, channel: Channel): boolean {
+  const { clock, listeningSince, liveAlarms } = context
+  const { ack, alarmKey, occurrence, fault } = alarm.terms
+  // The node observes its own faults, and a sender that names the occurrence says itself whether it is new.
+  const isNamed = occurrence !== undefined || fault.members?.some(([, since]) => since !== '')
+  if (ack === undefined || alarm.protocol === 'node' || isNamed) return false
+  const since = clock.now() - (clock.monotonic() - listeningSince)
+  const origin = originOf(context, alarm, channel)
+  const latest =
+    (ack.rollCall && liveAlarms.overlay.openCollector(origin, 'roll-call')) ||
+    (alarmKey !== undefined &&
+      fault.ringAgainMs !== undefined &&
+      liveAlarms.overlay.latestWithKey(origin, alarmKey))
+  if (!latest || stateOf(latest) === 'ended') return false
+  return (latest.reportedAt ?? since) < since && since <= alarm.at
+}
+
+/** The keys differ from the alarm's own while an active alarm has a key of an earlier release. */
+function withKeysInUse<T extends SpooledAlarm>(context: FieldContext, alarm: T, channel: Channel): T {
   const { former, whole, alarmKey } = alarm.terms
   if ((former ?? whole) === undefined || alarmKey === undefined) return alarm
   const origin = originOf(context, alarm, channel)
@@ -71,13 +110,15 @@ export function alarmFields(
   const { alarmAges } = context
   const { priority, kind, terms } = alarm
   const { ack, alarmKey, isAlarmSource } = terms
-  const { content, ...options } = terms.fault
+  const { content, delayMs: _, ...options } = terms.fault
+  const delayMs = remainingDelayMs(alarm, occasion.later, context.clock.now())
   const unstored = { id: alarmId({ from: alarm.programId, id: listedId(alarm, channel.id) }), revision: null }
   const isOver =
     occasion.later.some((each) => each.kind === 'all-clear' && isSameKey(each.key, alarm.key)) &&
     alarmAges.has(hearingTimer(unstored))
   const fault = {
     ...options,
+    ...(delayMs !== undefined && { delayMs }),
     ...(!occasion.isPlain && { content }),
     ...(ack && isOver && { isOver: true as const }),
   }
@@ -104,6 +145,20 @@ export function alarmFields(
   return { ...keyed, fault: unnamed, ack, occurrence: occurrenceOf(context, alarm, channel, occasion.id) }
 }
 
+/** The time in the spool counts towards a delay, unless the fault has cleared in time. Undefined: the alarm rings now. */
+function remainingDelayMs(
+  { at, key, terms }: SpooledAlarm,
+  later: readonly SpooledAlarm[],
+  now: number,
+): number | undefined {
+  const { delayMs } = terms.fault
+  if (delayMs === undefined) return undefined
+  const allClear = later.find((each) => each.kind === 'all-clear' && isUnderKey(key, each.key))
+  if (allClear !== undefined) return allClear.at - at < delayMs ? delayMs : undefined
+  const remainingMs = delayMs - 1000 * Math.floor(Math.max(0, now - at) / 1000)
+  return remainingMs >= 1000 ? remainingMs : undefined
+}
+
 /** A device names no occurrence, but programs that read its messages expect one. It stands for the message that opened the alarm. */
 function occurrenceOf(
   context: FieldContext,
@@ -120,21 +175,21 @@ function occurrenceOf(
 /** Whether the same report again would change nothing that people see or hear, so that it need not be stored. */
 export function changesNothing(context: FieldContext, received: SpooledAlarm, channel: Channel): boolean {
   const alarm = inChannel(context, received, channel)
-  const { ack, alarmKey, occurrence, fault } = alarm.terms
   if (alarm.kind === 'all-clear') return !hasUncleared(context, alarm, channel)
-  if (ack === undefined) return true
-  const { overlay } = context.liveAlarms
-  const origin = originOf(context, alarm, channel)
-  const latest =
-    alarmKey === undefined
-      ? overlay.openWithDigest(origin, fault.content ?? '')
-      : overlay.latestWithKey(origin, alarmKey)
-  // A request has no latest message of its device to compare with.
-  if (latest === undefined || (alarm.request && latest.digest !== fault.content)) return false
-  if (latest.fault?.summary) return silencesOf(context, alarm, channel).length > 0
-  return (
-    latest.closed === null || (stateOf(latest) === 'taken' && (fault.ringAgainMs ?? occurrence) !== undefined)
-  )
+  if (alarm.terms.ack === undefined) return true
+  const { priority, ...fields } = alarmFields(context, alarm, channel, { id: '', later: [], isPlain: false })
+  const message: AlarmMessage = {
+    ...{ ...fields, ...originOf(context, alarm, channel), id: '', clientId: '', seq: 0, position: 0 },
+    ...{ at: alarm.at, priority: priorities.indexOf(priority), digest: fields.fault?.content ?? '' },
+    ...{ isFromPerson: false, isSilenced: silencesOf(context, alarm, channel).length > 0 },
+  }
+  const match = matchOf(context.liveAlarms.overlay, message)
+  if (match === undefined) return false
+  const { digest, fault, ack, clearedAt, closed } = match.alarm
+  if (fault?.summary) return digest === message.digest
+  const isShown =
+    digest === message.digest || (closed === null && (ack.rollCall === true || recurs(match.alarm, message)))
+  return match.action === 'count' && clearedAt === null && isShown && !message.fault?.begins
 }
 
 /** The active silences that cover the alarm. */

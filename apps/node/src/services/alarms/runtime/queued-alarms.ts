@@ -8,6 +8,7 @@ import {
   type Alarm,
   type Answer,
   covers,
+  type DutyData,
   isReplacedCopy,
   type Origin,
   queuedPositions,
@@ -210,7 +211,11 @@ export class QueuedAlarms extends AlarmOverlay {
     const isOutdated =
       isReplacedCopy(this, alarm) || (typeof data?.shown === 'string' && !covers(this, alarm, data.shown))
     if (!isOutdated || answer === 'help')
-      this.#rules.acknowledge(alarm.id, { personNo, at, site: null }, { answer, isOutdated })
+      this.#rules.acknowledge(
+        alarm.id,
+        { personNo, at, site: null },
+        { answer, isOutdated, duty: (data as DutyData | undefined)?.duty },
+      )
   }
 
   /** The position of the newest report that is neither deleted nor queued for deletion. */
