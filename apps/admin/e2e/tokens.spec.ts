@@ -127,12 +127,11 @@ test('an owner connects a webhook, and teaches it a rule from one of its inputs'
   const preview = dialog.getByRole('region', { name: 'Effect on examples and recent inputs' })
   await expect(dialog.getByLabel('Words in the text')).toHaveValue('Self-test 102 passed')
   await expect(dialog.getByLabel('Highest severity')).toHaveValue('normal')
-  await expect(preview.getByRole('listitem')).toHaveText([/102.*Ignored.*Example/, /102.*Ignored/])
+  await expect(preview.getByRole('listitem')).toHaveText([/102.*Ignored/])
   await expect(dialog).not.toContainText('wider than its example')
   await dialog.getByLabel('Words in the text').fill('Self-test\npassed')
   await expect(dialog).toContainText('It applies to other numbers too, as in “Self-test 103 passed”.')
   await expect(preview.getByRole('listitem')).toHaveText([
-    /Example/,
     /102.*Ignored/,
     /101.*Ignored/,
     /fan.*Alarm.*New wording/,
@@ -149,7 +148,7 @@ test('an owner connects a webhook, and teaches it a rule from one of its inputs'
   await test.step('a pasted text shows its result, and is kept as an example', async () => {
     await openTab('Examples')
     await page.getByRole('textbox', { name: 'Text' }).fill('Self-test 7 not passed')
-    await expect(page.getByRole('status', { name: 'Result' })).toContainText('AlarmAlarm ruleNew wording')
+    await expect(page.getByRole('status', { name: 'Result' })).toContainText(/^AlarmAlarm rule.*New wording/)
     await page.getByRole('button', { name: 'Keep as example' }).click()
     await expect(page.getByRole('grid', { name: 'Examples' }).getByRole('row')).toHaveText([
       /Text/,
@@ -169,7 +168,7 @@ test('an owner connects a webhook, and teaches it a rule from one of its inputs'
     await row.getByRole('button', { name: 'Withdraw' }).click()
     await expect(row).toBeHidden()
     await page.getByRole('link', { name: 'All sources' }).click()
-    await expect(page.getByText('1 wording is not confirmed')).toBeVisible()
+    await expect(page.getByText('1 recent wording is not confirmed')).toBeVisible()
     await page.getByRole('link', { name: 'Review wordings' }).first().click()
     await expect(row.getByRole('checkbox')).not.toBeChecked()
     await row.getByRole('checkbox').check()

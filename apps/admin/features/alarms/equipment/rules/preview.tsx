@@ -9,6 +9,7 @@ import { MissingInputs } from '../source/input-table.tsx'
 import css from '../source/source.module.css'
 import { inputKey, type PreviewedChange, type SourceProps, usePreview } from '../source/source.ts'
 import { useSources } from '../use-sources.ts'
+import { exampleKey } from './rule-form.ts'
 import { faultText, routedOutcomeText } from './rule-text.ts'
 
 export const settleMs = 400
@@ -33,7 +34,10 @@ export function Preview({ view, change, position }: PreviewProps) {
   const isMatch = ({ changed: { rule } }: Outcomes) => rule.origin === 'source' && rule.position === position
   const isSkipped = ({ changed }: Outcomes) =>
     position !== undefined && changed.newWording?.position === position
-  const { inputs = [], examples = [] } = data ?? {}
+  const inputs = data?.inputs ?? []
+  // An example that this change adds has no earlier result to compare.
+  const kept = new Set(view.examples?.map(exampleKey))
+  const examples = data?.examples.filter((each) => kept.has(exampleKey(each))) ?? []
   const [changes, matches, skipped] = [
     inputs.filter(isChanged),
     inputs.filter(isMatch),

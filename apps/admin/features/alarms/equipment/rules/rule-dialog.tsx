@@ -168,12 +168,14 @@ export function RuleDialog({ program: { channels }, view, target, onClose }: Rul
           {current.action === 'ring' && <RingOptions field={form.field} current={current} />}
         </div>
         {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls on a narrow screen */}
-        <div className={`${css.stack} ${css.result}`} tabIndex={0}>
+        <div className={`${css.stack} ${css.result}`} data-widened={widening.length > 0} tabIndex={0}>
           {draft && <RuleSentence rule={draft.rule} channels={channels} />}
           <div className={css.widening} aria-live="polite">
             {widening.length > 0 && (
               <Alert variant="warning" isInline component="p" title={t`This rule is wider than its example`}>
-                {widening.join(' ')}
+                {widening.map((sentence) => (
+                  <p key={sentence}>{sentence}</p>
+                ))}
               </Alert>
             )}
           </div>

@@ -22,6 +22,7 @@ test('a dropped number is shown with a text about something else', () => {
 
 test.each<[SourceRule['when'], string]>([
   [{ contains: ['Port 1/0/12, link 12 changed state to'] }, 'without “down”'],
+  [{ contains: ['Port', 'down'] }, 'without “1/0/12, link 12 changed state to”'],
   [{ contains: [] }, 'quiets any text'],
   [{ fields: [] }, 'other values of the field topic'],
   [{ fields: [{ name: 'topic', values: ['hall/1', 'hall/2'] }] }, 'other values of the field topic'],

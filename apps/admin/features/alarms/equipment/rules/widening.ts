@@ -8,22 +8,24 @@ import { quoted, severityTitles } from './rule-text.ts'
 
 type Condition = SourceRule['when']
 
-const wordsShown = 8
-
 /** Without case and punctuation, and with a space at each end, so that only whole words are found. */
 const comparable = (text: string): string =>
   ` ${(text.toLowerCase().match(/[\p{L}\p{M}\p{N}]+/gu) ?? []).join(' ')} `
 
-function droppedWords(proposed: readonly string[], phrases: readonly string[]): string[] {
+/** The parts of the proposed phrases that the rule's phrases lack. */
+function droppedParts(proposed: readonly string[], phrases: readonly string[]): string[] {
   let rest = phrases.map(comparable).join('|')
+  const unlessKept = (word: string): string => {
+    const wanted = comparable(word)
+    if (!rest.includes(wanted)) return word
+    // A word that occurs twice in the proposal must be kept twice.
+    rest = rest.replace(wanted, ' | ')
+    return '\n'
+  }
   return proposed
-    .flatMap((phrase) => phrase.split(' '))
-    .filter((word) => {
-      const wanted = comparable(word)
-      const isDropped = wanted.trim() !== '' && !rest.includes(wanted)
-      rest = rest.replace(wanted, ' | ')
-      return isDropped
-    })
+    .flatMap((phrase) => phrase.split(' ').map(unlessKept).join(' ').split('\n'))
+    .map((part) => part.trim())
+    .filter((part) => comparable(part).trim() !== '')
 }
 
 /** A text of the same wording that is about something else, such as the next port or pump. */
@@ -43,11 +45,11 @@ function textSentences(body: string, proposed: readonly string[], rule: SourceRu
         ? t`It has no words, so it quiets any text, including a fault that this source has never reported.`
         : t`It has no words, so it matches any text.`,
     ]
-  const dropped = droppedWords(proposed, contains)
+  const dropped = droppedParts(proposed, contains)
   if (dropped.length === 0) return []
-  const words = formatList(dropped.slice(0, wordsShown).map(quoted))
-  const number = dropped.find((word) => /\d/.test(word))
-  const hasWords = dropped.some((word) => /\p{L}/u.test(word))
+  const words = formatList(dropped.map((part) => quoted(part.replace(/[,;:.]$/, ''))))
+  const number = dropped.flatMap((part) => part.split(' ')).find((word) => /\d/.test(word))
+  const hasWords = dropped.some((part) => /\p{L}/u.test(part))
   return [
     t`It also matches texts without ${words}.`,
     number !== undefined &&

@@ -62,7 +62,7 @@ export function ExamplesTab({ program, view }: SourceProps) {
       key: 'result',
       title: t`Result`,
       width: 35,
-      cell: (example) => <Result {...{ program, view }} outcome={outcomes.get(exampleKey(example))} />,
+      cell: (example) => <Result program={program} outcome={outcomes.get(exampleKey(example))} />,
     })
   const actionsOf = (example: SourceExample) => {
     const { text, severity = 'normal' } = example
@@ -116,6 +116,7 @@ function ExampleForm({ program, view }: SourceProps) {
   const settled = useSettled(wanted, settleMs)
   const { data, error, isPlaceholderData } = usePreview(view, JSON.parse(settled) as RulesChange | null)
   const isCurrent = typed !== undefined && wanted === settled && !isPlaceholderData
+  const outcome = isCurrent ? data?.examples[0]?.current : undefined
   return (
     <Form onSubmit={form.submit} noValidate>
       <TextAreaField
@@ -126,7 +127,8 @@ function ExampleForm({ program, view }: SourceProps) {
       />
       <SelectField field={form.field('severity')} label={t`Severity`} options={severityOptions} />
       <div role="status" aria-label={t`Result`} className={css.trial}>
-        {isCurrent && <Result {...{ program, view }} outcome={data?.examples[0]?.current} />}
+        <Result program={program} outcome={outcome} />
+        {outcome?.newWording && <NewWording view={view} wording={outcome.newWording} />}
       </div>
       <FailureAlert error={form.error ?? error} />
       <div>
@@ -140,7 +142,7 @@ function ExampleForm({ program, view }: SourceProps) {
   )
 }
 
-function Result({ program, view, outcome }: SourceProps & { outcome: InputOutcome | undefined }) {
+function Result({ program, outcome }: Pick<SourceProps, 'program'> & { outcome: InputOutcome | undefined }) {
   const presets = useQuery(trpc.equipment.presets.queryOptions()).data?.presets ?? []
   if (outcome === undefined) return null
   return (
@@ -150,9 +152,10 @@ function Result({ program, view, outcome }: SourceProps & { outcome: InputOutcom
       </span>
       <div className={css.detail}>
         {matchedText(outcome, presets)}
+        {outcome.newWording &&
+          ` · ${t`Rule ${{ position: outcome.newWording.position }} is skipped, because the wording is new`}`}
         {outcome.key !== null && ` · ${faultText(outcome.key)}`}
       </div>
-      {outcome.newWording && <NewWording view={view} wording={outcome.newWording} />}
     </div>
   )
 }

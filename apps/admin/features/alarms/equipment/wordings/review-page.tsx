@@ -46,12 +46,12 @@ export function ReviewNotice() {
   if (count === 0) return null
   return (
     <Alert
-      variant="warning"
+      variant="info"
       isInline
       component="p"
       title={plural(count, {
-        one: '# wording is not confirmed, so its rule does not keep it quiet.',
-        other: '# wordings are not confirmed, so their rules do not keep them quiet.',
+        one: '# recent wording is not confirmed, so its rule does not keep it quiet.',
+        other: '# recent wordings are not confirmed, so their rules do not keep them quiet.',
       })}
     >
       <Link href={paths.wordingReview()}>{t`Review wordings`}</Link>
@@ -109,7 +109,7 @@ export function ReviewPage() {
     <>
       <PageHeader
         title={t`Review wordings`}
-        description={t`These texts of the last ${{ days: sourceRuleLimits.reviewDays }} days match a rule that quiets, but contain words that the rule does not account for. Tick only those that nobody needs to be rung for, and confirm them.`}
+        description={t`These texts of the last ${{ days: sourceRuleLimits.reviewDays }} days match a rule that quiets, but contain words that the rule does not account for. Confirm those that need no alarm. Leave the real alarms, so that they keep ringing.`}
         help={sourceRulesHelp}
         actions={<Link href={paths.equipment()}>{t`All sources`}</Link>}
       />

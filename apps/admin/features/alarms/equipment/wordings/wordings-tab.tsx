@@ -80,7 +80,7 @@ export function WordingsTab({ view }: SourceProps) {
           textOf={({ text }) => text}
           empty={{
             title: t`No confirmed wordings`,
-            body: t`Confirm a wording where an input, an example or an alarm is marked “New wording”.`,
+            body: t`Confirm a wording where an input or an alarm is marked “New wording”.`,
           }}
         />
       )}
