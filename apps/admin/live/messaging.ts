@@ -9,6 +9,7 @@ import { createMessageIds } from '@holdfast/api/client/message-id'
 import type { NewOperation, OnDelayed } from '@holdfast/api/client/outbox'
 import { type PinOptions, setPinned } from '@holdfast/api/client/pin'
 import type { MessageRef } from '@holdfast/api/client/queued'
+import { isTimeCritical } from '@holdfast/api/client/text-first'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
@@ -409,9 +410,9 @@ export class Messaging {
       const cancel = new AbortController()
       this.#cancels.set(id, cancel)
       if (withFiles) reupload.start(this.uploads, id, () => cancel.abort())
-      const onDelayed: OnDelayed = ({ message, text }) => {
+      const onDelayed: OnDelayed = ({ message, text, spooled: isSpooled }) => {
         const reason = renderNodeText(text ?? message)
-        this.#update((state) => ({ ...state, sends: delay(state.sends, channel, { id, reason }) }))
+        this.#update((state) => ({ ...state, sends: delay(state.sends, channel, { id, reason, isSpooled }) }))
       }
       const { duplicate } = await this.#client.send(channel, body, {
         id,
@@ -422,6 +423,7 @@ export class Messaging {
         ...(threadOnly && { threadOnly }),
         ...(alarmKey && { alarmKey }),
         ...(files.length === 0 ? {} : { files, signal: cancel.signal, onDelayed }),
+        ...(isTimeCritical(send) && { onDelayed }),
       })
       // The entry may come a moment after the acknowledgement, and takes the place of what is shown as pending. That of a
       // message which the node had already was there before, and a channel that is not open shows neither.

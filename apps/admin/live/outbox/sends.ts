@@ -23,6 +23,8 @@ export interface PendingSend {
   isKept?: boolean
   /** Why the nodes do not take it for now, in words. */
   delay?: string
+  /** The node cannot store it yet, but rings it from its spool. */
+  isSpooled?: boolean
   /** Why it failed, in words; null while it is on its way. */
   failure: string | null
 }
@@ -45,7 +47,11 @@ function change(
 }
 
 /** Adds a send that is handed to the connection, or puts a failed one back on its way. */
-export const begin = (sends: Sends, channel: string, { delay: _, ...send }: PendingSend): Sends =>
+export const begin = (
+  sends: Sends,
+  channel: string,
+  { delay: _, isSpooled: __, ...send }: PendingSend,
+): Sends =>
   change(sends, channel, (pending) => [
     ...pending.filter((known) => known.id !== send.id),
     { ...send, failure: null },
@@ -58,9 +64,15 @@ export const fail = (
 ): Sends =>
   change(sends, channel, (pending) => pending.map((send) => (send.id === id ? { ...send, failure } : send)))
 
-export const delay = (sends: Sends, channel: string, { id, reason }: { id: string; reason: string }): Sends =>
+export const delay = (
+  sends: Sends,
+  channel: string,
+  { id, reason, isSpooled }: { id: string; reason: string; isSpooled?: boolean | undefined },
+): Sends =>
   change(sends, channel, (pending) =>
-    pending.map((send) => (send.id === id ? { ...send, delay: reason } : send)),
+    pending.map((send) =>
+      send.id === id ? { ...send, delay: reason, isSpooled: isSpooled === true } : send,
+    ),
   )
 
 export const keep = (sends: Sends, channel: string, id: string): Sends =>

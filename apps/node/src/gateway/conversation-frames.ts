@@ -1,6 +1,7 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import { type OperationFrame, operationNames } from '@holdfast/api/contract/operations'
+import type { AlarmSpool } from '../services/messaging/messages/alarm-spool.ts'
 import type { Conversations, EntriesPage } from '../services/messaging/messages/conversations.ts'
 import type { LostEntries } from '../services/messaging/messages/lost-entries.ts'
 import type { Stored } from '../state/apply/entries.ts'
@@ -19,6 +20,8 @@ export interface ConversationFramesOptions {
   typing: Pick<Typing, 'tell'>
   /** Hears what clients had that is not here; null at an edge node, where the core judges that. */
   lost: Pick<LostEntries, 'heard'> | null
+  /** Worker processes and gateways have none. */
+  spool?: AlarmSpool | undefined
 }
 
 /** Frames about messages: to calls of the service, and the answers back to frames. */
@@ -44,18 +47,27 @@ export class ConversationFrames {
   /** Hands an entry to the conversation and acknowledges the frame when it is durable, or says why it is not. */
   private write(connection: Connection, frame: OperationFrame): void {
     const { id, channel } = frame
-    const { gateway } = this.o
+    const { gateway, spool } = this.o
+    const sending = frame.t === 'send' && { by: connection, frame }
+    let isRefused = false
     const refuse = (error: HoldfastError) => {
+      if (isRefused) return
+      isRefused = true
+      // An alarm rings even if its sender has left, or an earlier message holds it up.
+      const spooled = sending ? spool?.keep(sending, error) : null
+      if (connection.closed) return
       connection.order?.refused(id, error)
-      gateway.replies.fail(connection, error, id)
+      gateway.replies.fail(connection, spooled ?? error, id, spooled ? { spooled: true } : {})
     }
+    const endWatch = sending ? spool?.watch(sending, refuse) : null
     try {
       connection.order?.admit(id)
       if (connection.inflight >= limits.inflightSends) throw tooManyWrites()
       this.o.conversations.perform(connection, frame, (error, stored, at) => {
         connection.inflight -= 1
-        if (connection.closed) return
+        endWatch?.()
         if (error) return refuse(error)
+        if (connection.closed || isRefused) return
         const signs = gateway.remoteCore?.offline.has(connection.sessionId)
         const text = stored.pending
           ? pendingText(this.o.directory, stored.pending, signs ? { sign: true } : {})
@@ -64,6 +76,7 @@ export class ConversationFrames {
       })
       connection.inflight += 1
     } catch (error) {
+      endWatch?.()
       if (!(error instanceof HoldfastError)) throw error
       refuse(error)
     }

@@ -16,8 +16,14 @@ interface MessagesOptions
 export function messagesPart(
   { gateway, conversations, messages, typing: peers, directory, clock }: MessagesOptions,
   lost: ConversationFramesOptions['lost'],
+  spool?: ConversationFramesOptions['spool'],
 ): Part {
   const typing = new Typing({ peers, directory, fanOut: gateway.fanOut, clock })
-  const { frames } = new ConversationFrames({ gateway, directory, conversations, typing, lost })
-  return { name: 'messages', service: 'messaging', frames, api: { messages } }
+  const { frames } = new ConversationFrames({ gateway, directory, conversations, typing, lost, spool })
+  return {
+    name: 'messages',
+    service: 'messaging',
+    frames,
+    api: { messages: spool ? messages.withSpool(spool) : messages },
+  }
 }

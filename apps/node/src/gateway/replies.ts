@@ -31,10 +31,11 @@ export class Replies {
     this.flushTimer ??= setImmediate(() => this.flush())
   }
 
-  fail(connection: Connection, error: HoldfastError, id?: number | string): void {
+  fail(connection: Connection, error: HoldfastError, id?: number | string, facts?: { spooled?: true }): void {
     const { retryAfterMs } = error
     const frame: ServerFrame = {
       ...errorFrame(error),
+      ...facts,
       ...(id !== undefined && { id }),
       ...(retryAfterMs !== null && { retryAfterMs }),
     }

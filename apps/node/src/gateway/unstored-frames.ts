@@ -17,10 +17,13 @@ export function sendUnstoredFrames(
   const emptyFrame = frameOf({ alarms: [], omitted: 0 })
   unstored.onUpdate(() => {
     const views = new Map<Connection, string>()
+    const senders = unstored.senders()
+    const versionFor = ({ personId }: Connection) =>
+      `${unstored.version}${senders.has(personId) ? personId : ''}`
     for (const channel of unstored.channels().flatMap((id) => directory.channels.get(id) ?? []))
       for (const connection of fanOut.ofChannel(channel.no))
         if (mayRead(channel, connection.personNo))
-          views.set(connection, `${views.get(connection) ?? unstored.version} ${channel.no}`)
+          views.set(connection, `${views.get(connection) ?? versionFor(connection)} ${channel.no}`)
     const frames = new Map<string, Buffer>()
     for (const [connection, view] of views) {
       if (sent.get(connection) === view) continue

@@ -118,7 +118,7 @@ export function coreParts(
     shared.use,
     new ChannelsService(shared),
     new AlarmPolicyService(shared),
-    messagesPart(shared, lost),
+    messagesPart(shared, lost, intake.clients),
     new AlarmReportService(shared),
     new AlarmQueries(shared),
     new DutyService(shared),

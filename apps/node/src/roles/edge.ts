@@ -173,7 +173,7 @@ export async function edge(
     peoplePart(shared),
     new ChannelsService(shared),
     new AlarmPolicyService(shared),
-    messagesPart(shared, null),
+    messagesPart(shared, null, alarms?.intake.clients),
     new AlarmReportService(shared),
     new AlarmQueries(shared),
     new DutyService(shared),

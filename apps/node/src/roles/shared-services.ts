@@ -139,7 +139,7 @@ export function sharedServices(
     slices,
   })
   const siteCertificate = new ServedCertificate({ ...core, config, parts, leads })
-  const unstored = new UnstoredAlarms({ ...core, standing, liveAlarms })
+  const unstored = new UnstoredAlarms({ ...core, standing, liveAlarms, alarmAges, presence, timeline })
   sendUnstoredFrames(unstored, gateway.fanOut, directory)
   return {
     ...core,

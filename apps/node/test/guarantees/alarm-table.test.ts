@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { equipmentCases } from './table/equipment-cases.ts'
 import { lostSignalCases } from './table/lost-signal-cases.ts'
+import { outageRingCases } from './table/outage-ring-cases.ts'
 import { ownerCases } from './table/owner-cases.ts'
 import { playTable } from './table/play-table.ts'
 import { protocolCases } from './table/protocol-cases.ts'
@@ -19,6 +20,7 @@ test('the alarm table has no missed and no needless ring', { timeout }, async ()
     ...equipmentCases,
     ...staffCases,
     ...lostSignalCases,
+    ...outageRingCases,
     ...ownerCases,
   ].filter(({ id }) => selected.test(id))
   const { mustRing, mustBeQuiet, missed, needless, errors } = await playTable(cases)

@@ -358,7 +358,7 @@ test('without any quorum, a spooled alarm rings the readers of its channel until
   const newAtGateway = await addPager('ana')
   const heal = await blockRaft(...cluster.nodes)
   const notice = await chat.next('notice', ({ code, level }) => code === 'quorum' && level === 'alert')
-  expect(notice.message).toContain('New alarms may not reach you')
+  expect(notice.message).toContain('Alarms ring only the people whom this node can reach')
   for (const door of ['gateway', 'relay', 'haproxy'])
     await eventually(`${door} is read-only`, async () => {
       const answer = await get(door, '/readyz/writable').catch(() => null)

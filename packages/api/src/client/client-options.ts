@@ -58,7 +58,7 @@ export interface SendOptions extends EditOptions {
   occurrence?: string | undefined
   /** Closes the sender's open alarm with this `alarmKey`. */
   allClear?: boolean | undefined
-  /** Told each time that a node refuses it for now; it is sent again all the same. */
+  /** Told each time that a node refuses it for now; it is sent again all the same. With it, a `spooled` message also outlasts a full disk. */
   onDelayed?: OnDelayed
 }
 

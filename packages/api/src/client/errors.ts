@@ -6,6 +6,8 @@ export interface Refusal {
   code: ErrorCode
   message: string
   text?: NodeText | undefined
+  /** The alarm or urgent message rings from the node's spool, but is not yet stored. */
+  spooled?: true | undefined
 }
 
 export const errorOf = ({ code, message, text }: Refusal): HoldfastError =>

@@ -16,7 +16,8 @@ export interface OutboxPumpOptions {
 export class OutboxPump {
   readonly #o: OutboxPumpOptions
   #timer: ReturnType<typeof setTimeout> | undefined
-  #isPausedForFiles = false
+  /** The pause is the backoff after a refusal. */
+  #isBackingOff = false
 
   constructor(options: OutboxPumpOptions) {
     this.#o = options
@@ -34,16 +35,13 @@ export class OutboxPump {
   }
 
   /** The node was too busy for a message, so many times: nothing is written for a while. */
-  refused(times: number, hasFiles = false): void {
-    this.#pause(
-      backoffCeilingMs({ baseMs: clientBounds.busyMs, maxMs: clientBounds.busyMaxMs }, times),
-      hasFiles,
-    )
+  refused(times: number): void {
+    this.#pause(backoffCeilingMs({ baseMs: clientBounds.busyMs, maxMs: clientBounds.busyMaxMs }, times), true)
   }
 
-  /** An alarm or urgent message does not wait for the backoff of another message's files. */
+  /** Alarms and answers do not wait for another message's backoff, because a node that refuses that one may still take them. */
   expedite(): void {
-    if (this.#isPausedForFiles) this.stop()
+    if (this.#isBackingOff) this.stop()
   }
 
   /** The node reads nothing for so long: what is written now would only wait elsewhere. */
@@ -64,8 +62,8 @@ export class OutboxPump {
     this.#timer = undefined
   }
 
-  #pause(ms: number, isForFiles = false): void {
-    this.#isPausedForFiles = isForFiles && (this.#timer === undefined || this.#isPausedForFiles)
+  #pause(ms: number, isBackoff = false): void {
+    this.#isBackingOff = isBackoff && (this.#timer === undefined || this.#isBackingOff)
     if (this.#timer !== undefined) return
     this.#timer = setTimeout(() => {
       this.#timer = undefined

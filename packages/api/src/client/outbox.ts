@@ -208,7 +208,8 @@ export class Outbox {
     const pending = this.#pending.get(id)
     if (!pending) return { kept: false }
     this.#progressAt = performance.now()
-    if (passes || isTransient(error.code)) {
+    // A sender that does not listen for delays would not learn of a full disk.
+    if (passes || isTransient(error.code) || (error.spooled && pending.onDelayed)) {
       if (pending.sent) {
         this.#setSent(pending, false)
         this.#unsent.push(pending)

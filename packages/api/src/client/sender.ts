@@ -34,7 +34,7 @@ export class Sender {
     } catch (error) {
       return Promise.reject(error)
     }
-    if (frame.t === 'send' && isTimeCritical(frame)) this.pump.expedite()
+    if (frame.t === 'acknowledge' || (frame.t === 'send' && isTimeCritical(frame))) this.pump.expedite()
     this.pump.flush()
     return settled
   }
@@ -49,7 +49,7 @@ export class Sender {
     const outcome = this.#outbox.refuse(id, frame, isBehind || isElsewhere)
     // This may bring in another node, which is given everything again.
     if (isElsewhere) this.#connection.quorumLost(errorOf(frame))
-    if (outcome.kept) this.pump.refused(outcome.refusals, 'files' in (this.#outbox.find(id) ?? {}))
+    if (outcome.kept) this.pump.refused(outcome.refusals)
   }
 
   stop(error: ConnectionStoppedError): void {

@@ -192,20 +192,22 @@ export interface AlarmFrame {
   reminder?: true
 }
 
-/** An equipment alarm that waits in a node's spool because that node cannot write. It cannot be acknowledged. */
+/** An alarm, urgent message or escalation step that a node cannot store yet. It cannot be acknowledged. */
 export interface UnstoredAlarm {
   /** Unrelated to the ID that its message will have. */
   id: string
   channel: string
-  /** The ID of the device's program. */
+  /** The ID of the person or program that sent it. */
   from: string
-  /** The program's display name. */
+  /** The sender's display name. */
   sender: string
   text: string
   /** The time of receipt, in ms since 1970. */
   at: number
-  /** It is urgent or an alarm, is not silenced, and is still active or has rung nobody yet. */
+  /** It is urgent or an alarm, is not silenced, and is still active or has rung nobody yet. It does not ring its sender. */
   rings: boolean
+  /** The time of its latest second call. Each new value rings again, also after the user has silenced it. */
+  calledAt?: number | undefined
   priority: Priority
   /** Absent: the report opens no alarm, such as a repeat or an all-clear. */
   state?: AlarmState

@@ -353,6 +353,8 @@ export type ServerFrame =
       text?: NodeText
       id?: number | string
       fatal?: true
+      /** The refused alarm or urgent message rings from the node's spool, which stores it later under the same ID. */
+      spooled?: true
       /** After so many milliseconds it is worth trying again, or the node goes on by itself. */
       retryAfterMs?: number
     }

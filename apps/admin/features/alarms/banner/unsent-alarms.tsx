@@ -1,5 +1,5 @@
 'use client'
-/** The bars for the user's own alarms and urgent messages that are unsent or refused. */
+/** The bars for the user's own alarms and urgent messages that are unsent, unstored or refused. */
 import { isTimeCritical } from '@holdfast/api/client/text-first'
 import { plural, t } from '@lingui/core/macro'
 import { useEffect, useState } from 'react'
@@ -37,7 +37,11 @@ export function useUnsentAlarms(): SendRow[] {
 /** Shows 1 refusal at a time: dismissing it shows the next. */
 export function UnsentAlarms({ unsent, reveal }: { unsent: readonly SendRow[]; reveal: () => void }) {
   const refused = unsent.find(isRefused)
-  const waiting = unsent.filter((row) => !isRefused(row))
+  // The node that has spooled a message may have failed since.
+  const isConnected = useLiveOr(false, ({ link }) => link.state === 'live')
+  const pending = unsent.filter((row) => !isRefused(row))
+  const waiting = pending.filter(({ send }) => !(isConnected && send.isSpooled))
+  const spooled = pending.length - waiting.length
   const alarms = waiting.filter(({ send }) => send.ack).length
   const messages = waiting.length - alarms
   const titles = [
@@ -51,6 +55,16 @@ export function UnsentAlarms({ unsent, reveal }: { unsent: readonly SendRow[]; r
       {waiting.length > 0 && (
         <Notice title={titles.filter(Boolean).join(' · ')}>
           {t`Call for help in another way if you can.`} {t`Keep Holdfast open. It retries automatically.`}
+        </Notice>
+      )}
+      {spooled > 0 && (
+        <Notice
+          title={plural(spooled, {
+            one: 'Your message is ringing, but is not yet stored',
+            other: '# of your messages are ringing, but are not yet stored',
+          })}
+        >
+          {t`Only people whom this node can reach are rung, and they cannot acknowledge yet. If nobody comes, call for help in another way.`}
         </Notice>
       )}
     </>

@@ -14,6 +14,8 @@ export interface Alarm extends AlarmView {
   newHelpRequests: number
   /** When this tab learned of the latest of them, by `performance.now()`. */
   helpAskedAt?: number | undefined
+  /** Of an unstored alarm: the time of its latest second call. */
+  calledAt?: number | undefined
 }
 
 export type AlarmMessage = Pick<Entry, 'channel' | 'from' | 'id'> & { seq?: number | undefined }
@@ -39,8 +41,14 @@ export const noRevision = ''
 export const isRevised = ({ id, revision }: AlarmView): boolean => revision !== noRevision && revision !== id
 
 /** Identifies the content that an answer covers. A new reading keeps the revision, but a text that arrives late is new content. */
-export const contentKey = ({ from, id, revision, text }: AlarmView): string =>
-  revision === noRevision ? `${from} ${id} ${text}` : `${from} ${id} ${revision} ${text !== ''}`
+export const contentKey = ({
+  from,
+  id,
+  revision,
+  text,
+  calledAt,
+}: AlarmView & Pick<Alarm, 'calledAt'>): string =>
+  revision === noRevision ? `${from} ${id} ${calledAt} ${text}` : `${from} ${id} ${revision} ${text !== ''}`
 
 /** The answers that the user can give now, including a change of an earlier answer. */
 export function possibleAnswers(alarm: AlarmView & Partial<Pick<Alarm, 'unsent'>>): Answer[] {

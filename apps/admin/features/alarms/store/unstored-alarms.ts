@@ -35,11 +35,12 @@ const isCopy = (
 
 /** A spooled report as an alarm that nobody can answer. One that opens no alarm, such as an all-clear, counts as ended. */
 export function unstoredView(report: UnstoredAlarm, channelName: string | null | undefined): Alarm {
-  const { channel, from, id, at, text, sender, rings, earlierTexts, nodeTexts } = report
+  const { channel, from, id, at, text, sender, rings, earlierTexts, nodeTexts, calledAt } = report
   const { priority, state = rings ? 'ringing' : 'ended' } = report
   return {
     ...{ channel, from, id, at, text, priority, state, ...(earlierTexts && { earlierTexts }) },
     ...(nodeTexts && { nodeTexts }),
+    ...(calledAt !== undefined && { calledAt }),
     ...{
       key: alarmId(report),
       seq: 0,

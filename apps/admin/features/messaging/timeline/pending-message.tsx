@@ -43,8 +43,9 @@ export function PendingMessage({ send, author, onRetry, onDiscard }: PendingMess
   const isFailed = send.failure !== null
   const isConnected = useLive((state) => state.link.state === 'live')
   const waitsHere = useWaitsHere()
-  const hasFiles = files.length > 0 && send.isKept !== true
-  const onItsWay = hasFiles ? (send.delay ?? t`Copying files…`) : t`Sending…`
+  const hasFiles = files.length > 0 && send.isKept !== true && !send.isSpooled
+  const sending = hasFiles ? (send.delay ?? t`Copying files…`) : t`Sending…`
+  const onItsWay = send.isSpooled ? t`Ringing, but not yet stored` : sending
   const place = send.isKept === true ? waitsHere : isConnected ? onItsWay : waitsOnDevice
   return (
     <div className={`${css.message} ${css.opens}`}>

@@ -176,7 +176,8 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
   let timeout: AbortSignal | undefined
   const submit: UrgentMessage['submit'] = (content, fields) => {
     timeout = AbortSignal.timeout(timeoutMs)
-    const sending = { signal: timeout, ...(fields.files && { onDelayed: tellOnce() }), ...fields }
+    const isDelayTold = fields.files !== undefined || isTimeCritical(fields)
+    const sending = { signal: timeout, ...(isDelayTold && { onDelayed: tellOnce() }), ...fields }
     return handOver(client, fields.id, () => client.send(to, content, sending))
   }
   try {

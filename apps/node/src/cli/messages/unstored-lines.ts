@@ -7,7 +7,9 @@ import { dateTime, note } from '../output.ts'
 const unstoredLine = ({ text, at }: UnstoredAlarm, origin: string): string =>
   `[not yet stored, cannot be acknowledged] ${origin}, ${dateTime(at)}: ${text.replaceAll('\n', '\n         ')}`
 
-/** Reports each equipment alarm that a node cannot store yet, once. */
+const callOf = ({ id, calledAt }: UnstoredAlarm): string => `${id} ${calledAt}`
+
+/** Reports each alarm that a node cannot store yet, once for each call. */
 export function onUnstoredAlarm(
   client: Pick<Client, 'on' | 'channels'>,
   tell: (line: string) => void,
@@ -16,11 +18,11 @@ export function onUnstoredAlarm(
   let told = new Set<string>()
   client.on('unstored', ({ alarms }) => {
     for (const alarm of alarms) {
-      const { id, channel, sender } = alarm
-      if (told.has(id) || !isWanted(channel)) continue
+      const { channel, sender } = alarm
+      if (told.has(callOf(alarm)) || !isWanted(channel)) continue
       tell(unstoredLine(alarm, `${sender} in #${client.channels.get(channel)?.name ?? channel}`))
     }
-    told = new Set(alarms.map(({ id }) => id))
+    told = new Set(alarms.map(callOf))
   })
 }
 

@@ -25,7 +25,7 @@ export function whyReadOnly(now: Situation): NodeText | null {
   return cause && joinTexts([cause, readOnlyAdvice])
 }
 
-export const readOnlyAdvice = msg`For now you can read, but not send or change anything. New alarms may not reach you, and none can be acknowledged.`
+export const readOnlyAdvice = msg`For now you can read and raise alarms, but not send or change anything else. Alarms ring only the people whom this node can reach, and none can be acknowledged.`
 
 function causeOf({ leader, fails, hasEpoch, hasTakenPart, oldestMs, lost }: Situation): NodeText | null {
   const details = [

@@ -25,7 +25,7 @@ export class ChatClient {
     raw.socket.on('message', (data) => {
       for (const frame of [JSON.parse(String(data))].flat() as ServerFrame[]) {
         const isReply = frame.t === 'ack' || frame.t === 'pending' || frame.t === 'error'
-        if (isReply) this.#replies.get(frame.id)?.(frame.t !== 'error')
+        if (isReply) this.#replies.get(frame.id)?.(frame.t !== 'error' || frame.spooled === true)
         if (frame.t === 'probe') raw.send({ t: 'sound', state: 'ready' })
         this.#onFrame(frame)
       }
@@ -38,7 +38,7 @@ export class ChatClient {
     this.#raw?.terminate()
   }
 
-  /** Resolves with whether the node stored or queued the operation. */
+  /** Resolves with whether the node stored, queued or spooled the operation. */
   perform(frame: Record<string, unknown> & { id: string }): Promise<boolean> {
     return new Promise((resolve, reject) => {
       this.#replies.set(frame.id, resolve)

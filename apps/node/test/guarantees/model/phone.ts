@@ -17,6 +17,8 @@ export class Phone implements Device {
   /** Visible notifications by sequence ID. */
   readonly #tray = new Map<string, Buttons | null>()
   readonly #seen = new Set<string>()
+  /** The requests of the Silence buttons, by sequence ID. */
+  readonly #silences = new Map<string, NonNullable<NtfyEvent['actions']>[number]>()
   #cursor: string | null = null
   #socket: WebSocket | null = null
 
@@ -76,6 +78,21 @@ export class Phone implements Device {
     return [...this.#tray.values()].filter((each) => each !== null)
   }
 
+  /** Presses Silence on every alarm that is not yet stored. */
+  async silence(): Promise<void> {
+    const visible = () => [...this.#silences].filter(([sequenceId]) => this.#tray.has(sequenceId))
+    // After a reconnection, the node clears the notifications and sends them again.
+    for (let waits = 0; waits < 5 && visible().length === 0; waits++)
+      await new Promise((resolve) => setTimeout(resolve, 1000))
+    const buttons = visible()
+    if (buttons.length === 0) throw new Error(`${this.#name} has no Silence button.`)
+    for (const [, { url, method, headers }] of buttons) {
+      const { pathname, search } = new URL(url)
+      const { status, body } = await this.account.node.http.call(pathname + search, { method, headers })
+      if (status !== 200) throw new Error(`Silence was refused: ${body}`)
+    }
+  }
+
   #receive(event: NtfyEvent): void {
     if (!event.event.startsWith('message')) return
     this.#cursor = event.id
@@ -89,6 +106,8 @@ export class Phone implements Device {
     const isUpdate = this.#tray.has(sequenceId)
     if (!isUpdate && this.#tray.size >= maxNotifications) return
     const buttons = answerButtons(actions)
+    const silence = actions.find(({ label }) => label === 'Silence')
+    if (silence) this.#silences.set(sequenceId, silence)
     const text = `${title}\n${message}`
     const { id: shown } = this.#ledger.record('shown', {
       id: `${this.#name} ${id}`,

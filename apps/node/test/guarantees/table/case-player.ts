@@ -209,16 +209,18 @@ export class CasePlayer {
         })
       case 'raise': {
         const ack = {
-          ...deadline(600),
+          ...deadline(action.deadlineS ?? 600),
           ...(action.rollCall && { withinMs: 20_000, from: 'all', rollCall: true }),
         }
         return await this.#perform(this.#account(action.by), {
           t: 'send',
           body: action.text,
           priority: 'urgent',
-          ack,
+          ...(action.deadlineS !== null && { ack }),
         })
       }
+      case 'silencePager':
+        return await this.#phone(action.by).silence()
       case 'mute':
         return await this.#perform(this.#account(action.by), { t: 'prefer', notify: 'none' })
       case 'takeDuty':

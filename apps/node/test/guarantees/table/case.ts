@@ -23,7 +23,10 @@ export type Action =
   | { t: 'disconnect' | 'connect' | 'mute' | 'removeMember' | 'suspend' | 'suspend' | 'takeDuty'; by: Person }
   /** Without a signal, the pager's packets are dropped and its connection stays open. */
   | { t: 'loseSignal' | 'regainSignal'; by: Person }
-  | { t: 'raise'; by: Person; text: string; rollCall?: true }
+  /** `deadlineS: null` sends an urgent message instead. */
+  | { t: 'raise'; by: Person; text: string; rollCall?: true; deadlineS?: number | null }
+  /** The button of an alarm that is not yet stored. */
+  | { t: 'silencePager'; by: Person }
   | { t: 'shelve' | 'shelveTaken' | 'override'; by: Person; forS: number }
   | { t: 'silence'; forS: number; key?: string; isForEverySource?: true }
   /** Ends the case's oldest silence. */

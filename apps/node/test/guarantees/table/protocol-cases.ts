@@ -179,12 +179,12 @@ const outageCases: Case[] = [
     ],
   },
   {
-    ...{ id: 'spool', title: 'an alarm that is overdue after the outage escalates', escalates: true },
+    ...{ id: 'spool', title: 'an alarm keeps its deadline when it is stored', escalates: true },
     ...{ alarmRule: ringing(20), only: ['full disk', 'lost quorum'] },
     steps: [
       outageStarts(),
-      ring('a', mail('Sprinkler flow'), 'Sprinkler flow', { forS: 30 }),
-      ring('ac', outageEnd, 'Sprinkler flow', { forS: 30 }),
+      ring('ac', mail('Sprinkler flow'), 'Sprinkler flow', { forS: 30 }),
+      ring('ac', outageEnd, 'Sprinkler flow', { forS: 10 }),
     ],
   },
   {

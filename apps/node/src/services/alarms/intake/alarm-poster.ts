@@ -10,6 +10,7 @@ import { assignedChannels } from '../../../state/program-channels.ts'
 import type { Enclosure, Received, SpooledAlarm } from './alarm.ts'
 import { AlarmFiles, type AlarmUploads, deferred, type StoredAttachments } from './alarm-files.ts'
 import { messageText } from './alarm-text.ts'
+import { type ClientPosterOptions, postForClient } from './client-poster.ts'
 import type { Drops } from './drops.ts'
 import { AlarmHistory } from './history/alarm-history.ts'
 import { type History, historyLimits, type Lookup } from './history/entry.ts'
@@ -26,7 +27,9 @@ const postLimits = {
   doubtMs: 500,
 } as const
 
-export interface AlarmPosterOptions extends RequestPosterOptions {
+export interface AlarmPosterOptions
+  extends RequestPosterOptions,
+    Omit<ClientPosterOptions, keyof RequestPosterOptions> {
   log: Pick<Log, 'admit' | 'readIndex'>
   journal: Journal
   uploads: AlarmUploads
@@ -87,7 +90,11 @@ export class AlarmPoster {
     const isCurrent =
       this.#currentAt > Math.max(alarm.receivedAt, clock.monotonic() - postLimits.verifyEveryMs)
     if (this.#isCluster && !isCurrent) await this.#catchUp()
-    const { request } = alarm
+    const { request, client } = alarm
+    if (client !== undefined) {
+      await postForClient(this.#o, { ...alarm, client }, isTemporary)
+      return { hasPosted: true, hasDeferredFiles: false }
+    }
     if (request !== undefined) {
       const hasPosted = await this.requests.postSpooled({ ...alarm, request }, delivery.queue().slice(1))
       return { hasPosted, hasDeferredFiles: false }

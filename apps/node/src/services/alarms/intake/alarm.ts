@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { limits } from '@holdfast/api/contract/limits'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import { optionalNodeText } from '@holdfast/api/contract/node-text-schema'
-import { ackRequestSchema, faultSchema, formatSchema } from '@holdfast/api/contract/operations'
+import { ackRequestSchema, faultSchema, formatSchema, operations } from '@holdfast/api/contract/operations'
 import { matchedRule } from '@holdfast/api/contract/source-rules'
 import * as z from 'zod'
 import { newId } from '../../../platform/random.ts'
@@ -129,6 +129,14 @@ export const spooledAlarmSchema = z.object({
   storedIn: z.array(z.string()),
   terms: termsSchema,
   request: requestSchema.optional(),
+  /** A client's own message, which is stored unchanged. `programId` may then be a person's. */
+  client: z
+    .object({
+      frame: operations.send.schema,
+      sessionId: z.string().optional(),
+      hasNewId: z.boolean().optional(),
+    })
+    .optional(),
 })
 export type SpooledAlarm = z.infer<typeof spooledAlarmSchema>
 

@@ -36,6 +36,7 @@ import { InputPorts, type InputPortsOptions } from './input-ports.ts'
 import { NodeFaults } from './node-faults.ts'
 import type { Protocol, ProtocolIntake } from './protocol.ts'
 import { restoredInputsCheck } from './restored-inputs.ts'
+import { ClientAlarms, type ClientAlarmsOptions } from './spool/client-alarms.ts'
 import { Dispatcher } from './spool/dispatcher.ts'
 import { Spool } from './spool/spool.ts'
 import { SpoolAnnouncer, type SpoolAnnouncerOptions } from './spool/spool-announcer.ts'
@@ -56,11 +57,12 @@ const protocols = {
 
 export interface IntakeOptions
   extends InputPortsOptions,
-    Pick<AlarmPosterOptions, 'log' | 'liveAlarms' | 'roster' | 'alarmAges' | 'timeline'>,
+    Pick<AlarmPosterOptions, 'log' | 'liveAlarms' | 'roster' | 'alarmAges' | 'timeline' | 'proposer'>,
     Pick<SubmitterOptions, 'hasAbsentMember'>,
     Pick<SpoolAnnouncerOptions, 'disk' | 'unstored'> {
   standing: Pick<Standing, 'readOnly' | 'isRemoved'>
-  folder: { readonly trust: Trust; readonly path: string }
+  folder: { readonly trust: Trust; readonly path: string } & AlarmPosterOptions['folder']
+  conversations: AlarmPosterOptions['conversations'] & ClientAlarmsOptions['conversations']
   directory: Directory
   incidents: InputAlertsOptions['incidents'] & SpoolUpgradeOptions['incidents']
   db: Database.Database
@@ -106,6 +108,7 @@ export class Intake implements Part {
   readonly inputs = new InputLog()
   readonly known: KnownFaults
   readonly submitter: Submitter
+  readonly clients: ClientAlarms
   readonly faults: NodeFaults
   readonly #o: IntakeOptions
   /** By program ID. */
@@ -167,6 +170,7 @@ export class Intake implements Part {
       inputs: this.inputs,
       known: this.known,
     })
+    this.clients = new ClientAlarms({ ...shared, spool, dispatcher: this.#dispatcher })
     this.faults = new NodeFaults({ ...shared, spool, submitter: this.submitter })
     this.#announcer = new SpoolAnnouncer({ ...shared, spool, poster, hasToken })
     this.jobs.push(this.#announcer.job)

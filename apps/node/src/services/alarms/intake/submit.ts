@@ -8,7 +8,6 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import type { PostedView } from '@holdfast/api/contract/messages'
 import type { Standing } from '../../../data/standing.ts'
-import { noChanges } from '../../../log/settle.ts'
 import { lru } from '../../../platform/lru.ts'
 import { newId } from '../../../platform/random.ts'
 import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
@@ -17,7 +16,6 @@ import { type Decision, decide, outcomeOf, type Source } from '../rules/decide.t
 import type { InputLog } from '../rules/input-log.ts'
 import type { KnownFaults, SourceFaults } from '../rules/known-faults.ts'
 import type { Report } from '../rules/report.ts'
-import { outageAfterMs } from '../runtime/unstored/spool-list.ts'
 import {
   type Alarm,
   type Context,
@@ -34,11 +32,11 @@ import type { Drops } from './drops.ts'
 import { callerOf, changesNothing, type FieldContext } from './message-fields.ts'
 import { isAlarm } from './request-poster.ts'
 import type { Dispatcher } from './spool/dispatcher.ts'
+import { watchForOutage } from './spool/outage-watch.ts'
 import type { Spool } from './spool/spool.ts'
 
 /** The devices whose latest input is remembered. */
 const maxDevices = 20_000
-const outageCheckMs = 250
 const withoutRules: Source = { rules: [], presets: [], keysSpanTopics: true, alarmRule: null }
 
 export interface SubmitterOptions extends FieldContext {
@@ -189,19 +187,9 @@ export class Submitter {
     }
   }
 
-  /**
-   * The log answers a write that was on its way when the quorum was lost only after the outage. The alarm must not wait for that:
-   * it rings from the spool, which later finds the stored message.
-   */
   #untilOutage<Result>(writing: Promise<Result>, { receivedAt }: { receivedAt: number }): Promise<Result> {
-    const { standing, clock } = this.#o
     const outage = Promise.withResolvers<never>()
-    const timer = setTimeout(() => {
-      const reason = clock.monotonic() - receivedAt >= outageAfterMs ? standing.readOnly() : null
-      if (reason === null) timer.refresh()
-      else outage.reject(noChanges(reason))
-    }, outageCheckMs)
-    return Promise.race([writing, outage.promise]).finally(() => clearTimeout(timer))
+    return Promise.race([writing, outage.promise]).finally(watchForOutage(this.#o, receivedAt, outage.reject))
   }
 
   /** Whether a repeat may be left out, if a message about it is recent. */

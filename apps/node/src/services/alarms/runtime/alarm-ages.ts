@@ -66,6 +66,16 @@ export class AlarmAges {
     if (isFirst) starts?.set(-withinMs, starts.get(0) ?? 0)
   }
 
+  /** Continues the deadlines and steps of another timer, wherever they began earlier. */
+  adopt(id: string, earlierId: string): void {
+    for (const [step, start] of this.#starts.get(earlierId) ?? []) {
+      this.begin(id, step)
+      const starts = this.#starts.get(id)
+      starts?.set(step, Math.min(start, starts.get(step) ?? start))
+      this.#hasChanged = true
+    }
+  }
+
   has(id: string): boolean {
     return this.#starts.has(id)
   }

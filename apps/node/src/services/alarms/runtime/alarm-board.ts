@@ -76,7 +76,7 @@ export class AlarmBoard {
   readonly #closed = lru<string, BoardAlarm>(boardLimits.closedAlarms)
   /** IDs of the open alarms whose entries have not reached this edge node yet. */
   readonly #incomplete = new Set<string>()
-  /** The alarms of spooled reports. They ring like the others, but nothing else concerns them, so `open` lacks them. */
+  /** The alarms of spooled reports. They ring like the others, but nobody can act on them, so `open` lacks them. */
   readonly #unstored = new Map<string, BoardAlarm>()
   #spooled = emptyList
   /** The stored alarms or the members have changed since the spooled reports were applied. */
@@ -310,7 +310,9 @@ export class AlarmBoard {
       const previous = this.#unstored.get(id)
       const next = latest.get(id) ?? (previous && this.#ended(previous))
       if (next === undefined) continue
-      const read = { ...next, acknowledged: previous?.acknowledged ?? new Set<number>() }
+      // A second call rings those who have silenced the first.
+      const silenced = previous?.unstored?.calledAt === next.unstored?.calledAt && previous?.acknowledged
+      const read = { ...next, acknowledged: silenced || new Set<number>() }
       const current = { ...read, routing: this.#route(read, previous) }
       this.#remember(current)
       this.#listener.changed(current, previous)
@@ -380,7 +382,7 @@ export class AlarmBoard {
       const isAcknowledged = this.#overlay.hasAcknowledged(alarmId, personNo)
       if (known?.acknowledged.has(personNo) === isAcknowledged) continue
       // A revision removes acknowledgements.
-      const current = (isAcknowledged && known) || this.#refresh(alarmId)
+      const current = (isAcknowledged && known) || this.refresh(alarmId)
       if (current === undefined || !isAcknowledged) continue
       current.acknowledged.add(personNo)
       for (const watcher of this.#watchers) watcher(current.alarm)
@@ -418,10 +420,11 @@ export class AlarmBoard {
   }
 
   #refreshAll(ids: readonly string[]): void {
-    for (const id of new Set(ids)) this.#refresh(id)
+    for (const id of new Set(ids)) this.refresh(id)
   }
 
-  #refresh(id: string): BoardAlarm | undefined {
+  /** Reads an alarm again, and reports it to the listener and the watchers. */
+  refresh(id: string): BoardAlarm | undefined {
     const listener = this.#listener
     if (listener === null) return undefined
     const previous = this.#open.get(id) ?? this.#closed.peek(id)

@@ -27,4 +27,6 @@ export interface BoardAlarm {
 export interface Unstored {
   /** At an edge node that does not replicate the channel: its name, and the users whose pagers the core lets it ring. */
   readonly forwarded: { name: string | null; readers: readonly number[] } | undefined
+  /** The time of its latest second call. */
+  readonly calledAt: number | undefined
 }

@@ -73,7 +73,7 @@ export const escalationClientId = (original: string, step: number, target: strin
   `escalation-${createHash('sha256').update(`${original} ${step} ${target}`).digest('base64url')}`
 
 /** Each revision and each request for help has its own escalations. */
-const subjectOf = (alarm: Alarm, help: HelpRequest | null): string =>
+export const subjectOf = (alarm: Alarm, help: HelpRequest | null): string =>
   help === null ? revisionId(alarm) : `${revisionId(alarm)} ${helpId(help)}`
 
 /** Posts the escalation steps that are due, and expires alarms. */

@@ -41,6 +41,7 @@ import type { Directory } from '../../../state/directory.ts'
 import { withPlaceholders } from '../../../state/operations/placeholders.ts'
 import { demandDevice } from '../../identity/auth/device-policy.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
+import type { AlarmSpool, SendFrame } from './alarm-spool.ts'
 import type { Conversations } from './conversations.ts'
 import type { MentionInbox } from './mention-inbox.ts'
 import { Receipts } from './receipts.ts'
@@ -59,6 +60,7 @@ interface MessagesOptions {
   db: Database.Database
   /** Of an edge node, where messages wait that are in no index yet. */
   remoteCore: Pick<RemoteCore, 'pending' | 'offline'> | null
+  spool?: AlarmSpool
 }
 
 /** Messages outside the client protocol: pages, search, marks, pins, and what was set aside. Only what the caller is a member of. */
@@ -75,6 +77,11 @@ export class MessagesService {
       isEdge: options.remoteCore !== null,
       perform: (frame, caller) => this.perform(frame, caller),
     })
+  }
+
+  /** The service for the API. The alarm intake, which also posts messages, spools its own reports. */
+  withSpool(spool: AlarmSpool): MessagesService {
+    return new MessagesService({ ...this.options, spool })
   }
 
   async page(
@@ -208,15 +215,35 @@ export class MessagesService {
 
   /** Resolves when the message is stored, or queued on an edge node's disk. */
   async post(
-    { channel: reference, text: body, id = newId('m'), ...fields }: MessagePost,
+    { channel: reference, text: body, id: ownId, ...fields }: MessagePost,
     caller: Caller,
   ): Promise<PostedView> {
+    const { spool, directory } = this.options
     const channel = this.channelId(reference)
-    const { seq, at, duplicate, pending } = await this.perform(
-      { ...fields, t: 'send', channel, id, body },
-      caller,
-    )
-    return { channel, seq, id, at, ...(duplicate && { duplicate }), ...(pending && { pending: true }) }
+    const frame: SendFrame = { ...fields, t: 'send', channel, id: ownId ?? newId('m'), body }
+    const by = { ...caller, edge: directory.edgeOf(caller.remote)?.no }
+    const sending = { by, frame, hasNewId: ownId === undefined }
+    if (sending.hasNewId) frame.id = spool?.retriedId(sending) ?? frame.id
+    const outage = Promise.withResolvers<never>()
+    const endWatch = spool?.watch(sending, outage.reject)
+    try {
+      const { seq, at, duplicate, pending } = await Promise.race([
+        this.perform(frame, caller),
+        outage.promise,
+      ])
+      return {
+        channel,
+        seq,
+        id: frame.id,
+        at,
+        ...(duplicate && { duplicate }),
+        ...(pending && { pending: true }),
+      }
+    } catch (error) {
+      throw (error instanceof HoldfastError && spool?.keep(sending, error)) || error
+    } finally {
+      endWatch?.()
+    }
   }
 
   async export({ channel: reference, from, to }: MessagesExport, caller: Caller): Promise<ExportView> {

@@ -13,6 +13,7 @@ import type { Enclosure, SpooledAlarm } from '../alarm.ts'
 import { attachmentsLater } from '../alarm-files.ts'
 import { type AlarmPoster, type Delivery, isTemporary } from '../alarm-poster.ts'
 import type { Drops } from '../drops.ts'
+import { historyLimits } from '../history/entry.ts'
 import { expendable, type Lane, type Spool, type Waiting } from './spool.ts'
 
 const dispatchLimits = {
@@ -80,7 +81,12 @@ export class Dispatcher {
     // The spool belongs to the next start. The sender is told to retry.
     if (this.#state === 'stopped' && canRefuse) return false
     const last = spool.laneFor(alarm)?.waiting.at(-1)
-    if (last && alarm.run === 'continues' && isIdentical(last.alarm, alarm)) {
+    if (
+      last &&
+      alarm.run === 'continues' &&
+      isIdentical(last.alarm, alarm) &&
+      !followsPause(last.alarm, alarm)
+    ) {
       drops.add(alarm, 'repeat', alarm.device)
       spool.save(Object.assign(last.alarm, { repeatedAt: alarm.at }))
       return await (this.#unconfirmed.get(last)?.promise ?? this.#isOnDisk(last))
@@ -156,11 +162,13 @@ export class Dispatcher {
     const { poster, directory, hasToken } = this.#o
     const { alarm, lane } = entry
     const program = directory.people.get(alarm.programId)
-    if (program?.status !== 'active') return this.#drop(entry, msg`The program is suspended.`)
+    // A client's message is checked when it is posted, because a refusal returns it to its sender.
+    if (program === undefined || (program.status !== 'active' && !alarm.client))
+      return this.#drop(entry, msg`The program is suspended.`)
     const delivery = this.#deliveryOf(entry, program)
     const { channels, unreplicated } = poster.routeOf(delivery.alarm)
     const skipped = unreplicatedCause(unreplicated)
-    if (channels.length === 0)
+    if (channels.length === 0 && !alarm.client)
       return this.#drop(
         entry,
         skipped ?? msg`The program has no assigned channel at this node, or only archived ones.`,
@@ -283,8 +291,8 @@ function unreplicatedCause(channels: readonly string[]): NodeText | null {
   return msg`It was not posted in ${names.join(', ')}, which this edge node does not replicate. Point the device at a core node, or assign only replicated channels to its program.`
 }
 
-/** A read-only node's error ends with advice for chat users, which is wrong in an alert that outlasts the outage. */
-function withoutChatAdvice(text: NodeText): NodeText {
+/** A read-only node's error ends with advice for chat users, which is wrong in an alert that outlasts the outage, and for a spooled message. */
+export function withoutChatAdvice(text: NodeText): NodeText {
   const [cause, advice] = text.values ?? []
   return cause !== undefined && isDeepStrictEqual(advice, readOnlyAdvice) ? joinTexts([cause]) : text
 }
@@ -292,6 +300,10 @@ function withoutChatAdvice(text: NodeText): NodeText {
 const headOf = (lane: Lane) => lane.waiting[0] as Waiting
 const isLong = (lane: Lane) => Number(lane.waiting.length > dispatchLimits.shortLane)
 const byTurn = (a: Lane, b: Lane) => isLong(a) - isLong(b) || headOf(a).alarm.no - headOf(b).alarm.no
+
+/** A request after such a pause is no retry, so it keeps its own time. */
+const followsPause = (last: SpooledAlarm, { request, at }: SpooledAlarm): boolean =>
+  request?.sourceId !== undefined && at - (last.repeatedAt ?? last.at) >= historyLimits.retryMs
 
 const isIdentical = (a: SpooledAlarm, b: SpooledAlarm): boolean =>
   a.fingerprint === b.fingerprint && a.key === b.key && a.to.join() === b.to.join()

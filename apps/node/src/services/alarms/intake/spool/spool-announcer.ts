@@ -2,6 +2,7 @@ import { msg } from '@holdfast/api/contract/node-text'
 import type { Standing } from '../../../../data/standing.ts'
 import type { DiskGuard } from '../../../../platform/disk-guard.ts'
 import { Job } from '../../../../platform/jobs/job.ts'
+import { may } from '../../../../state/conversation.ts'
 import type { PersonRecord } from '../../../../state/directory.ts'
 import { emptyList, outageAfterMs } from '../../runtime/unstored/spool-list.ts'
 import type { UnstoredAlarms } from '../../runtime/unstored/unstored-alarms.ts'
@@ -63,7 +64,8 @@ export class SpoolAnnouncer {
         const key = JSON.stringify([alarm.programId, alarm.to, alarm.request?.channel])
         const found = channels.get(key) ?? poster.channelsOf({ ...alarm, program: programOf(alarm) })
         channels.set(key, found)
-        return found.map((channel) => {
+        const allowed = alarm.client ? found.filter((each) => may('send', each, programOf(alarm))) : found
+        return allowed.map((channel) => {
           const { priority, kind, terms } = inChannel(this.#o, alarm, channel)
           const { ack, alarmKey, occurrence, fault } = terms
           const allClear = kind === 'all-clear' || undefined

@@ -88,6 +88,10 @@ export class Spool {
     return [...this.#table.rows.values()].sort((a, b) => a.no - b.no)
   }
 
+  has(id: string): boolean {
+    return this.#table.rows.has(id)
+  }
+
   lanes(source?: string): Lane[] {
     const sources = source === undefined ? [...this.#sources.values()] : [this.#sources.get(source)]
     return sources.flatMap((lanes) => [...(lanes?.values() ?? [])])

@@ -30,7 +30,7 @@ const notices = {
     render: (say) => ({
       title: say(msg`Alarms may not reach this phone`),
       message: say(
-        msg`Its node has no quorum or is read-only. Until it recovers, only equipment alarms that reach this node ring, and no alarm can be acknowledged.`,
+        msg`Its node has no quorum or is read-only. Until it recovers, only alarms that reach this node ring, and no alarm can be acknowledged.`,
       ),
       priority: 4,
     }),

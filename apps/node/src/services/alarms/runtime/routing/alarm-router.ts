@@ -226,7 +226,7 @@ export class AlarmRouter {
       return previous?.silencedUntil === silencedUntil ? previous : { onDuty: null, silencedUntil }
     // An alarm never leaves people whom it has rung because nobody on duty answered.
     if (previous?.fallback) return previous
-    // Nobody else would be rung later, because neither an unstored alarm nor a node without a quorum escalates.
+    // Nobody can acknowledge it here, and the people on duty may be connected to another node.
     if (current.unstored || this.#isStranded(alarm)) return fallback.outage
     if (alarm.ack.from === 'all') return fallback['for-everyone']
     if (isOverdue) return alarm.escalatedEarly ? fallback.escalated : fallback.overdue

@@ -48,6 +48,12 @@ export const spoolListSchema = z.object({
         terms: termsSchema,
         /** The sending node has found that the report rings. Only such reports are forwarded to a site's pagers. */
         rings: z.boolean(),
+        /** The time of its latest second call, which rings the people who have silenced it. */
+        calledAt: z.number().optional(),
+        /** The ID of its fault's first spooled report, from which the deadline counts; default: its own. */
+        timer: name.optional(),
+        /** Of an escalation step: the ID of the original alarm. */
+        escalates: name.optional(),
         copy: z.object({ id: name.optional(), prefix: name, suffix: name, since: z.number() }),
       }),
     )
@@ -67,6 +73,25 @@ export type ListedReport = SpoolList['alarms'][number]
 
 export const emptyList: SpoolList = { alarms: [], omitted: [] }
 
+/** Takes the items in their order, as far as their reports fit 1 node's list, and counts the others by channel. */
+export function withinLimits<Item extends { channel: string }>(
+  items: readonly Item[],
+  reportOf: (item: Item) => ListedReport,
+): { listed: [Item, ListedReport][]; omitted: SpoolList['omitted'] } {
+  const listed: [Item, ListedReport][] = []
+  const omitted = new Map<string, number>()
+  let bytes = 0
+  for (const item of items) {
+    const report = listed.length < unstoredLimits.alarms && reportOf(item)
+    const size = report ? Buffer.byteLength(JSON.stringify(report)) : 0
+    if (report && bytes + size <= unstoredLimits.bytes) {
+      listed.push([item, report])
+      bytes += size
+    } else omitted.set(item.channel, (omitted.get(item.channel) ?? 0) + 1)
+  }
+  return { listed, omitted: [...omitted].slice(0, unstoredLimits.channels) }
+}
+
 export const channelsOf = ({ alarms, omitted }: SpoolList): string[] => [
   ...new Set([...alarms.map(({ channel }) => channel), ...omitted.map(([channel]) => channel)]),
 ]
@@ -79,4 +104,4 @@ export const withRings = (list: SpoolList, isRinging: (report: ListedReport) => 
 
 /** Changes with the list. An ID determines its report's text. */
 export const signatureOf = ({ alarms, omitted, forwarded = [] }: SpoolList): string =>
-  `${alarms.map(({ id, rings }) => `${id} ${rings}`).join()} ${omitted.join()} ${JSON.stringify(forwarded)}`
+  `${alarms.map(({ id, rings, calledAt }) => `${id} ${rings} ${calledAt}`).join()} ${omitted.join()} ${JSON.stringify(forwarded)}`

@@ -6,6 +6,7 @@ import {
   type AlarmMessage,
   type AlarmSource,
   queuedPositions,
+  timerOf,
 } from '../../../../state/alarms/alarm.ts'
 import { canAnswer } from '../../../../state/alarms/alarm-access.ts'
 import { AlarmOverlay } from '../../../../state/alarms/alarm-overlay.ts'
@@ -33,9 +34,8 @@ export function unstoredAlarms(
   stored: AlarmSource,
   directory: Directory,
 ): Map<string, UnstoredAlarm> {
-  const overlay = new AlarmOverlay(stored)
-  const rules = new AlarmRules(overlay, directory)
-  for (const [n, report] of list.alarms.entries()) rules.post(messageOf(report, n, directory))
+  const overlay = withReports(list, stored, directory)
+  const byId = new Map(list.alarms.map((report) => [alarmId(report), report]))
   const reportAt = (position: number | null) => list.alarms[(position ?? 0) - spooledPositions]
   const alarms = new Map<string, UnstoredAlarm>()
   for (const alarm of overlay.alarms.values()) {
@@ -47,40 +47,70 @@ export function unstoredAlarms(
     const readers = [...(record?.members.keys() ?? [])].filter(
       (no) => mayRead(record, no) && canAnswer(directory.peopleByNo.get(no)),
     )
+    const opener = byId.get(timerOf(alarm))
+    const timer = opener ? alarmId({ from, id: opener.timer ?? opener.id }) : timerOf(alarm)
     const shown = reportAt(alarm.textSeq) ?? report
     const earlier = alarm.earlier.flatMap(([position]) => reportAt(position) ?? []).reverse()
     alarms.set(alarmId(report), {
-      alarm: detached(alarm, report),
+      alarm: { ...detached(alarm, report), timer },
       ref: { channel, from, id },
       text: shown.text,
       earlierTexts: earlier.map(({ text }) => text),
       nodeTexts: [shown, ...earlier].flatMap(({ nodeText }) => nodeText ?? []),
       files: [],
       data: { ack: alarm.ack },
-      recipients: new Set(forwarded?.readers ?? readers),
+      recipients: new Set((forwarded?.readers ?? readers).filter((no) => no !== alarm.senderNo)),
       reopensAt: undefined,
-      unstored: { forwarded },
+      unstored: { forwarded, calledAt: shown.calledAt },
     })
   }
   return alarms
 }
 
-/** Removes everything that ties an alarm to its stored predecessor. */
+/** Tests whether a spooled report will end or revise a stored alarm. */
+export function supersededBy(
+  list: SpoolList,
+  stored: AlarmSource,
+  directory: Directory,
+): (alarm: Alarm) => boolean {
+  const { alarms } = withReports(list, stored, directory)
+  return ({ id }) => {
+    const later = alarms.get(id)
+    return later !== undefined && (later.closed !== null || (later.revisionSeq ?? 0) >= spooledPositions)
+  }
+}
+
+function withReports(list: SpoolList, stored: AlarmSource, directory: Directory): AlarmOverlay {
+  const overlay = new AlarmOverlay(stored)
+  const rules = new AlarmRules(overlay, directory)
+  for (const [n, report] of list.alarms.entries())
+    if (!isNeedlessStep(report, stored)) rules.post(messageOf(report, n, directory))
+  return overlay
+}
+
+/** A site may have queued an answer, or the step itself, that a core without a quorum cannot know of. */
+const isNeedlessStep = ({ escalates, from, copy }: ListedReport, stored: AlarmSource): boolean =>
+  escalates !== undefined &&
+  Boolean(stored.get(escalates)?.closed ?? stored.get(alarmId({ from, id: copy.id ?? '' })))
+
+/** Removes the ties to an alarm's stored predecessor. Only its deadline continues. */
 const detached = (alarm: Alarm, report: ListedReport): Alarm => ({
   ...alarm,
   ...{ id: alarmId(report), seq: 0, at: report.at, step: 0, help: [], earlier: [] },
-  ...{ revision: null, revisionSeq: null, textSeq: null, timer: null },
+  ...{ revision: null, revisionSeq: null, textSeq: null },
 })
 
 function messageOf(report: ListedReport, n: number, directory: Directory): AlarmMessage {
   const { priority, ack, ...fields } = report.terms
   const position = spooledPositions + n
+  const sender = directory.people.get(report.from)
   return {
     ...fields,
-    ...{ id: alarmId(report), clientId: report.id, seq: 0, position, at: report.at, isFromPerson: false },
+    ...{ id: alarmId(report), clientId: report.id, seq: 0, position, at: report.at },
+    isFromPerson: sender?.kind === 'person',
     // The reports of a channel that this node does not know stay apart.
     channelNo: directory.channels.get(report.channel)?.no ?? -position,
-    senderNo: directory.people.get(report.from)?.no ?? 0,
+    senderNo: sender?.no ?? 0,
     priority: priorities.indexOf(priority),
     digest: fields.fault?.content ?? report.id,
     ack: ack ?? (priority === 'urgent' ? urgentAck : undefined),

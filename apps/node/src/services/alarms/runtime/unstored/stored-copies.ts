@@ -70,7 +70,12 @@ export class StoredCopies {
     const now = clock.monotonic()
     for (const report of reports) {
       const known = this.#known.get(alarmId(report)) ?? { listedAt: clock.now(), head: -1, isStored: false }
-      this.#known.set(alarmId(report), { ...known, report, seenAt: now })
+      // The stored copy of a report does not stand for a later one with the same text.
+      const isLater = 'report' in known && report.copy.since > known.report.copy.since + unstoredLimits.skewMs
+      this.#known.set(alarmId(report), {
+        ...{ ...known, report, seenAt: now },
+        ...(isLater && { head: -1, isStored: false }),
+      })
     }
     for (const [id, known] of this.#known) {
       if (!known.isStored) this.#search(id, known)

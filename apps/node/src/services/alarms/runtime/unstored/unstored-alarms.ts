@@ -3,7 +3,8 @@
  *
  * 1. Intake lists this node's reports, and cluster members exchange their lists.
  * 2. Each node merges the lists, without the reports that it has a stored copy of, and puts them on its board.
- * 3. Edge nodes get their part of the merged list, and clients a view of it.
+ * 3. It adds the escalation steps that are due and cannot be posted.
+ * 4. Edge nodes get their part of the merged list, and clients a view of it.
  */
 import { alarmId, type UnstoredAlarm, type UnstoredFrame } from '@holdfast/api/contract/alarm-state'
 import { priorities } from '@holdfast/api/contract/names'
@@ -24,10 +25,15 @@ import {
   withRings,
 } from './spool-list.ts'
 import { StoredCopies, type StoredCopiesOptions } from './stored-copies.ts'
+import { UnstoredEscalations, type UnstoredEscalationsOptions } from './unstored-escalations.ts'
 
-export interface UnstoredAlarmsOptions extends StoredCopiesOptions {
+const escalateEveryMs = 1000
+
+export interface UnstoredAlarmsOptions extends StoredCopiesOptions, UnstoredEscalationsOptions {
+  directory: UnstoredEscalationsOptions['directory']
+  clock: StoredCopiesOptions['clock']
   standing: Pick<Standing, 'mode' | 'peers' | 'remoteCore'>
-  liveAlarms: Pick<AlarmBoard, 'get' | 'setSpooled'>
+  liveAlarms: UnstoredEscalationsOptions['liveAlarms'] & Pick<AlarmBoard, 'setSpooled'>
 }
 
 export class UnstoredAlarms implements Part {
@@ -38,6 +44,11 @@ export class UnstoredAlarms implements Part {
   version = 0
   readonly #o: UnstoredAlarmsOptions
   readonly #members: Standing['peers']
+  readonly #escalations: UnstoredEscalations
+  /** Only edge nodes get these, because every member derives its own. */
+  #steps = emptyList
+  /** Monotonic. */
+  #escalateAt = Number.NEGATIVE_INFINITY
   #own = emptyList
   /** The own list as the other members have it. */
   #sent = emptyList
@@ -52,6 +63,8 @@ export class UnstoredAlarms implements Part {
   constructor(options: UnstoredAlarmsOptions) {
     this.#o = options
     this.copies = new StoredCopies(options)
+    this.#escalations = new UnstoredEscalations(options)
+    this.copies.onStored((id, message) => this.#escalations.stored(id, message))
     const { mode, remoteCore, peers } = options.standing
     this.#members = mode === 'cluster' && remoteCore === null ? peers : null
     this.#members?.onStale((nodeId) => this.#members?.sendTo(nodeId, unstoredKind, this.#sent))
@@ -94,10 +107,17 @@ export class UnstoredAlarms implements Part {
     return channelsOf(this.#merged)
   }
 
+  /** The IDs of the senders. An alarm does not ring its own sender, whose view therefore differs. */
+  senders(): Set<string> {
+    return new Set(this.#merged.alarms.map(({ from }) => from))
+  }
+
   readableBy(personNo: number): Omit<UnstoredFrame, 't'> {
     const isReadable = (channel: string) => mayRead(this.#o.directory.channels.get(channel), personNo)
     return {
-      alarms: this.#shown.alarms.filter(({ channel }) => isReadable(channel)).map((each) => this.#view(each)),
+      alarms: this.#shown.alarms
+        .filter(({ channel }) => isReadable(channel))
+        .map((each) => this.#view(each, personNo)),
       omitted: this.#omitted(isReadable),
     }
   }
@@ -117,8 +137,18 @@ export class UnstoredAlarms implements Part {
     const now = this.#o.clock.monotonic()
     for (const [nodeId, { goneAt = now }] of this.#heard)
       if (now - goneAt > unstoredLimits.orphanMs) this.#heard.delete(nodeId)
-    if (this.copies.isEmpty && this.#own.alarms.length === 0 && this.#heard.size === 0) return
-    const merged = this.#merge([this.#own, ...[...this.#heard.values()].map(({ list }) => list)])
+    const lists = [this.#own, ...[...this.#heard.values()].map(({ list }) => list)]
+    if (
+      this.copies.isEmpty &&
+      !this.#o.presence.isIsolated &&
+      lists.every(({ alarms }) => alarms.length === 0)
+    )
+      return
+    if (now >= this.#escalateAt) {
+      this.#escalateAt = now + escalateEveryMs
+      this.#steps = this.#escalations.list(this.#merged)
+    }
+    const merged = this.#merge([...lists, this.#steps])
     if (signatureOf(merged) !== signatureOf(this.#merged)) this.#o.liveAlarms.setSpooled(merged)
     this.#merged = merged
     const shown = withRings(merged, this.#isRinging)
@@ -136,8 +166,10 @@ export class UnstoredAlarms implements Part {
     const alarms = this.copies.update(withoutCopies(lists.flatMap((list) => list.alarms)))
     if (alarms.length === 0) return emptyList
     return {
-      alarms,
-      omitted: lists.flatMap(({ omitted }) => omitted),
+      alarms: alarms.slice(0, unstoredLimits.alarms * unstoredLimits.nodes),
+      omitted: lists
+        .flatMap(({ omitted }) => omitted)
+        .slice(0, unstoredLimits.channels * unstoredLimits.nodes),
       forwarded: lists.flatMap(({ forwarded = [] }) => forwarded),
     }
   }
@@ -151,7 +183,8 @@ export class UnstoredAlarms implements Part {
     return this.#merged.omitted.reduce((sum, [channel, count]) => sum + (includes(channel) ? count : 0), 0)
   }
 
-  #view({ terms, nodeText, ...report }: ListedReport): UnstoredAlarm {
+  #view({ terms, nodeText, timer, escalates, ...report }: ListedReport, personNo: number): UnstoredAlarm {
+    const sender = this.#o.directory.people.get(report.from)
     const {
       alarm,
       text = report.text,
@@ -160,7 +193,8 @@ export class UnstoredAlarms implements Part {
     } = this.#o.liveAlarms.get(alarmId(report)) ?? {}
     return {
       ...report,
-      sender: this.#o.directory.people.get(report.from)?.displayName ?? '',
+      rings: report.rings && sender?.no !== personNo,
+      sender: sender?.displayName ?? '',
       text,
       priority: priorities[alarm?.priority ?? -1] ?? terms?.priority ?? 'normal',
       ...(alarm?.state && { state: alarm.state }),
@@ -175,8 +209,11 @@ function withoutCopies(reports: readonly ListedReport[]): ListedReport[] {
   const kept = new Map<string, ListedReport>()
   for (const report of reports) {
     const key = `${report.copy.prefix} ${report.copy.suffix}`
-    if (report.at - (kept.get(key)?.at ?? Number.NEGATIVE_INFINITY) > unstoredLimits.skewMs)
-      kept.set(key, report)
+    const other = kept.get(key)
+    if (other === undefined || report.at - other.at > unstoredLimits.skewMs) kept.set(key, report)
+    // The second call may have reached only the other node.
+    else if ((report.calledAt ?? 0) - (other.calledAt ?? other.at) > unstoredLimits.skewMs)
+      kept.set(key, { ...other, calledAt: report.calledAt })
   }
   return [...kept.values()].sort((a, b) => a.at - b.at)
 }

@@ -61,7 +61,7 @@ export class UnstoredFeed {
         if (!alarm.rings || !forwarded.some(({ id }) => id === alarm.channel)) return []
         // The site lacks the channel's alarms and silences, so the core has decided. A key may quote the text.
         const terms = { priority: alarm.terms.priority, ack: alarm.terms.ack }
-        return { ...alarm, terms, text: pagerText ? alarm.text : '' }
+        return { ...alarm, terms, ...(!pagerText && { text: '', nodeText: undefined }) }
       }),
       omitted: list.omitted.filter(([channel]) => replicated.has(channel)),
       ...(forwarded.length > 0 && { forwarded }),
