@@ -109,6 +109,9 @@ test('the commands plan a role at the core, and take, silence and clear at a sit
   expect(await atSite('alarms')).toMatch(/silenced until .*Pump 4/)
   expect(await atSite.json('silence', 'end', channel)).toMatchObject([{ pending: true }])
   expect(await atSite.json('silence', 'list')).toEqual([])
+  expect(
+    (await atSite.result('silence', 'add', channel, '--key=pump4', '--for=2h', '--reason=New seal')).err,
+  ).toMatch(/No recent fault has the key "pump4".*The reported keys are .*"pump-4"/s)
   expect(await atSite('duty', 'release', role)).toContain(`On duty now: ${member.name}.`)
   expect(await atSite('tail', channel, '--no-follow')).toMatch(/\(queued\) +took/)
 })

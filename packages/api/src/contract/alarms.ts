@@ -55,6 +55,7 @@ export const faultsQuery = z
     /** 0: only the counts. */
     limit: z.int().min(0).max(faultLimits.pageRows).default(faultLimits.defaultRows),
     withSources: z.boolean().optional(),
+    withKeys: z.boolean().optional(),
   })
   .prefault({})
 export type FaultsQuery = z.infer<typeof faultsQuery>

@@ -15,6 +15,9 @@ export const faultLimits = {
   defaultRows: 50,
   /** Sources that a result offers as filters. */
   sources: 200,
+  /** Keys that a result offers, and the newest alarms of a channel in which it looks for them. */
+  keys: 1000,
+  searchedForKeys: 20_000,
 } as const
 
 /** The latest alarm of a fault. For a user who can read only an escalation, it is that escalation, with the fault's `state`. */
@@ -36,6 +39,8 @@ export interface FaultPage {
   next?: string
   /** With `withSources`: the senders of the active faults and the programs in the selected channels, by display name. */
   sources?: { id: string; displayName: string }[]
+  /** With `withKeys`: the keys of the faults that `source` has reported in the selected channels, in any state. */
+  keys?: string[]
   /** The end of the next silence, which changes states without any event. */
   changesAt?: number
 }

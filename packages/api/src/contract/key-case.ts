@@ -28,3 +28,7 @@ export const foldKey = (key: string): string =>
 
 export const isSameKey = (a: string | null | undefined, b: string | null | undefined): boolean =>
   a === b || (typeof a === 'string' && a.length === b?.length && foldKey(a) === foldKey(b))
+
+/** Whether a typed key is none of the `keys` of `alarms.faults`. Those lack the keys that stand for a text, or that name a device. */
+export const isUnknownKey = (key: string, known: readonly string[]): boolean =>
+  !/^$|\n|^text:/.test(key) && !known.some((each) => isSameKey(each, key))

@@ -97,7 +97,7 @@ export interface Alarm {
   earlierTexts?: string[]
   /** `taken`: acknowledged, and still active. `cleared`: over, but nobody has acknowledged it. */
   state: 'ringing' | 'taken' | 'cleared' | 'ended'
-  /** It lists the events of a maintenance silence. Its state is `cleared`. */
+  /** It lists the events of a maintenance silence. */
   summary?: true
   /** The time at which the source reported the all-clear. */
   clearedAt?: Date

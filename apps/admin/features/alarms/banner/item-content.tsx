@@ -103,13 +103,13 @@ function NotStored() {
 }
 
 function Status({ item: { alarm, escalations } }: { item: AlarmItem }) {
-  if (alarm.summary) return t`Maintenance has ended`
+  if (isCleared(alarm) && alarm.summary) return t`Maintenance has ended`
   if (isCleared(alarm))
     return <span className={css.badge}>{t({ message: 'Cleared', context: 'alarm state' })}</span>
   return (
     <>
       {escalations.length > 0 && !alarm.escalates && <span className={css.badge}>{t`Escalated to you`}</span>}
-      {isRevised(alarm) && <span className={css.badge}>{revisionText(alarm)}</span>}
+      {isRevised(alarm) && !alarm.summary && <span className={css.badge}>{revisionText(alarm)}</span>}
       <Countdown alarm={alarm} />
     </>
   )

@@ -129,7 +129,7 @@ export function AlarmState({ alarm, origin }: { alarm: Fault; origin: ReactNode 
       {alarm.unstored && <b>{t`Not yet stored`}</b>}
       {title !== null && <span>{title}</span>}
       {state === 'taken' && <span>{t`Still active`}</span>}
-      {state === 'ringing' && isRevised(alarm) && <b>{revisionText(alarm)}</b>}
+      {state === 'ringing' && isRevised(alarm) && !alarm.summary && <b>{revisionText(alarm)}</b>}
       {hasDeadline && <Countdown alarm={alarm} />}
       {hasDeadline && onDuty && <span>{t`Rings first: ${{ names: formatList(onDuty.map(isolated)) }}`}</span>}
       {state === 'silenced' && <SilenceText fault={alarm} />}

@@ -18,6 +18,7 @@ import { trpc } from '../../../lib/api.ts'
 import { maintenanceHelp } from '../../../lib/help.ts'
 import { usePerform } from '../../../live/use-operation.ts'
 import { useUser } from '../../../session/use-permissions.ts'
+import { KeyField } from './key-field.tsx'
 import { keyText, parseKeyText } from './key-text.ts'
 
 export interface MaintenanceTarget {
@@ -86,7 +87,7 @@ function StartForm({
   return (
     <FormDialog form={form} title={t`Start maintenance`} confirm={t`Start maintenance`} onClose={onClose}>
       <p>
-        {t`Matching messages in this channel are stored, but notify nobody. At the end, faults that are still active ring, and events are listed in one alarm that rings once.`}{' '}
+        {t`Matching messages in this channel are stored, but notify nobody. At the end, faults that are still active ring, and the messages without an alarm key ring together as one alarm.`}{' '}
         <HelpLink section={maintenanceHelp}>{t`Help`}</HelpLink>
       </p>
       <FailureAlert error={error} />
@@ -98,11 +99,11 @@ function StartForm({
           label: displayName,
         }))}
       />
-      <TextField
+      <KeyField
         field={form.field('key')}
-        label={t`Alarm key`}
-        isRequired={form.watch('source') === ''}
-        help={t`An alarm key names one fault, such as pump-3. Leave it empty to put the whole source in maintenance. To have it filled in, select “Start maintenance” in the menu of the fault’s message.`}
+        channel={channel}
+        source={form.watch('source')}
+        alarmKey={parseKeyText(form.watch('key'))}
       />
       <DurationField field={form.field('forMs')} label={t`Duration`} />
       <TextField field={form.field('reason')} label={t`Reason`} isRequired />

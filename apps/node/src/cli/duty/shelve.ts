@@ -2,6 +2,7 @@
 
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import { silenceLimits } from '@holdfast/api/contract/duty-limits'
+import { isSameKey } from '@holdfast/api/contract/key-case'
 import type { Command } from 'commander'
 import { CommandError } from '../errors.ts'
 import { findAlarm, locate, onAlarm, type TypedAlarm } from '../messages/find-alarm.ts'
@@ -65,7 +66,7 @@ async function unshelve(reference: string, typed: TypedMessage, flags: RemoteFla
   await using remote = await openRemote(flags)
   const { client, channel, alarm, key } = await shelvable(remote, { reference, typed })
   const silence = (await silencesIn(remote.api, channel)).find(
-    ({ shelved, source, alarmKey }) => shelved && source?.id === alarm.from && alarmKey === key,
+    ({ shelved, source, alarmKey }) => shelved && source?.id === alarm.from && isSameKey(alarmKey, key),
   )
   if (silence === undefined)
     throw new CommandError('This fault is not shelved. To list all silences: holdfast silence list')

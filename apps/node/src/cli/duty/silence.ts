@@ -2,6 +2,8 @@
 
 import type { Api } from '@holdfast/api/client/api'
 import { silenceLimits } from '@holdfast/api/contract/duty-limits'
+import { faultLimits } from '@holdfast/api/contract/fault-list'
+import { isSameKey, isUnknownKey } from '@holdfast/api/contract/key-case'
 import { limits } from '@holdfast/api/contract/limits'
 import { lineSchema } from '@holdfast/api/contract/names'
 import type { SilenceView } from '@holdfast/api/contract/silences'
@@ -9,7 +11,7 @@ import { Command } from 'commander'
 import { characters, matching } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { channelId } from '../messages/conversation.ts'
-import { count, dateTime, print, printJson, printRows } from '../output.ts'
+import { count, dateTime, note, print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { findPerson } from '../resolve.ts'
 import { duration } from '../time-arguments.ts'
@@ -25,7 +27,11 @@ const scopedCommand = (name: string, description: string): Command =>
     .description(description)
     .argument('<channel>', 'channel name or id')
     .option('--source <name>', 'name or id of the program or device')
-    .option('--key <key>', "alarm key, as in 'holdfast alarms --json'", characters(1, limits.alarmKeyLength))
+    .option(
+      '--key <key>',
+      "alarm key in any case, as in 'holdfast alarms --json'",
+      characters(1, limits.alarmKeyLength),
+    )
 
 export const reasonOption = [
   '--reason <text>',
@@ -73,6 +79,24 @@ const keyText = (key: string): string =>
 const scopeText = ({ source, alarmKey, channelName }: SilenceView): string =>
   `${[alarmKey && `the key "${keyText(alarmKey)}"`, source?.name].filter(Boolean).join(' of ')} in ${channelName}`
 
+const maxShownKeys = 20
+
+/** A fault that has never occurred may be put in maintenance, so an unknown key is no error. */
+async function noteUnknownKey(
+  api: Api,
+  channel: string,
+  source: string | undefined,
+  key: string,
+): Promise<void> {
+  const { keys } = await api.alarms.faults.query({ channels: [channel], source, limit: 0, withKeys: true })
+  if (keys === undefined || keys.length >= faultLimits.keys || !isUnknownKey(key, keys)) return
+  const shown = keys.slice(0, maxShownKeys).map((each) => `"${each}"`)
+  const more = keys.length > shown.length ? ` and ${keys.length - shown.length} more` : ''
+  const known =
+    keys.length === 0 ? 'No key has been reported.' : `The reported keys are ${shown.join(', ')}${more}.`
+  note(`No recent fault has the key "${key}", and faults with any other key still ring. ${known}`)
+}
+
 async function add(reference: string, flags: ScopeFlags & { for: number; reason: string }): Promise<void> {
   const { key, reason, for: forMs } = flags
   if (flags.source === undefined && key === undefined) throw new UsageError('Give --source, --key or both.')
@@ -82,6 +106,7 @@ async function add(reference: string, flags: ScopeFlags & { for: number; reason:
   const source = await sourceId(remote.api, flags)
   const { id, pending } = await submit(client, { t: 'silence', channel, source, key, forMs, reason })
   const silence = (await silencesIn(remote.api, channel)).find((each) => each.id === id)
+  if (key !== undefined) await noteUnknownKey(remote.api, channel, source, key)
   if (flags.json) return printJson({ id, channel, ...silence, pending })
   if (!silence) return print('The silence was stored, and has already ended.')
   print(`Silenced ${scopeText(silence)} until ${dateTime(silence.until)}.`)
@@ -116,12 +141,12 @@ async function end(reference: string, id: string | undefined, flags: ScopeFlags)
     (each) =>
       (id === undefined || each.id === id) &&
       (source === undefined || each.source?.id === source) &&
-      (key === undefined || each.alarmKey === key),
+      (key === undefined || isSameKey(each.alarmKey, key)),
   )
   const silence =
     matches.length === 1
       ? matches[0]
-      : matches.find((each) => each.source?.id === source && each.alarmKey === (key ?? null))
+      : matches.find((each) => each.source?.id === source && isSameKey(each.alarmKey, key ?? null))
   if (!silence)
     throw new CommandError(
       matches.length === 0

@@ -47,7 +47,8 @@ export function stateText(alarm: AlarmView): string {
   if (state === 'cleared' && summary) return 'events during maintenance, unacknowledged'
   if (state === 'cleared') return `cleared, ${closed === null ? progressText(alarm) : 'unacknowledged'}`
   const cause = handedBackBy ? `handed back by ${handedBackBy.displayName}, ` : reopened ? 'reopened, ' : ''
-  if (closed === null) return `ringing, ${cause}${progressText(alarm)}`
+  if (closed === null)
+    return `ringing, ${summary ? 'events during maintenance, ' : cause}${progressText(alarm)}`
   if (state === 'ended') return `ended, ${closingText(alarm)}`
   const closing = state === 'taken' && alarm.ack.from === 'all' ? 'taken by everyone' : closingText(alarm)
   return closing + (reopensAt ? `, reopens ${dateTime(reopensAt)}` : '')

@@ -6,6 +6,7 @@
 import type { AckRequest, AlarmState, CloseReason } from '@holdfast/api/contract/alarm-state'
 import { lru } from '../../platform/lru.ts'
 import type { Directory } from '../directory.ts'
+import { coreSupports } from '../feature-gates.ts'
 import {
   type Acknowledgement,
   type Alarm,
@@ -51,6 +52,8 @@ export abstract class AlarmActions {
   /** The `state` to store with a changed alarm. */
   #stateFor(alarm: Alarm): AlarmState {
     const { channelsByNo, settings } = this.directory
+    if (alarm.closed === null && alarm.fault?.summary && !coreSupports(this.directory, 'faultOwners'))
+      return 'cleared'
     const stored = alarm.state === null && this.store.get(alarm.id)
     const { clearing } = settings.get(`alarms.policy.${channelsByNo.get(alarm.channelNo)?.id}`)
     return nextState(alarm, alarm.state ?? (stored ? stateOf(stored) : 'ringing'), Boolean(clearing))

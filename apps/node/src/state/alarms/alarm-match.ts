@@ -1,6 +1,6 @@
 /** Finds the alarm that a message is about, and the message's effect on it. The intake asks the same function before it drops a repeat. */
 import type { Alarm, AlarmMessage, AlarmSource } from './alarm.ts'
-import { hasPaused, type ReportAction, reportAction } from './alarm-states.ts'
+import { alarmLimits, hasPaused, type ReportAction, reportAction } from './alarm-states.ts'
 import { isNewToRollCall } from './roll-call.ts'
 
 export interface Match {
@@ -23,7 +23,9 @@ export function matchOf(source: MatchSource, message: AlarmMessage): Match | und
   if (ack === undefined) return alarm?.closed === null ? { alarm, action: 'note' } : undefined
   const match = alarm && { alarm, action: reportAction(alarm, message) }
   const summary = alarm?.closed !== null && isForSummary(message) && source.openCollector(message, 'summary')
-  return summary ? { alarm: summary, action: 'revise' } : match
+  // A full summary would drop texts, so another one continues it.
+  const isFull = summary && !message.hasFormerRules && summary.earlier.length >= alarmLimits.earlierTexts
+  return summary && !isFull ? { alarm: summary, action: 'revise' } : match
 }
 
 /** Without a key, the text identifies a program's fault. Each alarm that a person raises is a new one. */
@@ -38,6 +40,13 @@ function latestAbout(source: MatchSource, message: AlarmMessage): Alarm | undefi
 const isEvent = ({ alarmKey, fault }: AlarmMessage): boolean =>
   alarmKey === undefined || fault?.event === true
 
-/** No all-clear can tell whether an event is still active at the end of a silence, so 1 alarm lists them all. */
+/**
+ * No all-clear can tell whether an event is still active at the end of its source's maintenance, so 1 alarm lists them all. A shelved
+ * event stays apart, or it would silence a summary that is ringing.
+ */
 export const isForSummary = (message: AlarmMessage): boolean =>
-  message.isSilenced === true && !message.isFromPerson && !message.escalates && isEvent(message)
+  message.isSilenced === true &&
+  !message.isSilencedByKey &&
+  !message.isFromPerson &&
+  !message.escalates &&
+  isEvent(message)

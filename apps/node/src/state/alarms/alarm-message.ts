@@ -5,7 +5,7 @@ import { alarmDataSchema, type FaultData } from '@holdfast/api/contract/operatio
 import type { Directory } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from '../operations/codec.ts'
-import type { AlarmMessage, DutyData } from './alarm.ts'
+import { type AlarmMessage, type DutyData, faultKeyOf, isUnderKey } from './alarm.ts'
 import { askedMembers } from './alarm-access.ts'
 import type { AlarmRows } from './alarm-rows.ts'
 
@@ -71,6 +71,14 @@ export function alarmMessageOf(
     isFromPerson: sender.kind === 'person',
     clearsUntil: (data as MessageData).intake?.clearsUntil,
     isSilenced: data.silenced === true,
+    isSilencedByKey:
+      data.silenced === true &&
+      hasOwnSilence(directory, {
+        ...place,
+        channelNo,
+        senderId: sender.id,
+        key: faultKeyOf({ ...fields, digest: digestOf(operation, fields) }),
+      }),
     digest: digestOf(operation, fields),
     fault: readableFault(fields.fault, directory),
     hasFormerRules: !coreSupports(directory, 'followState'),
@@ -83,4 +91,19 @@ export function alarmMessageOf(
       replaces: escalates.replaces,
     },
   }
+}
+
+function hasOwnSilence(
+  directory: Directory,
+  report: { channelNo: number; senderId: string; key: string; at: number },
+): boolean {
+  const { channelNo, senderId, at } = report
+  const silences = directory.settings.get(`alarms.silences.${directory.channelsByNo.get(channelNo)?.id}`)
+  return (
+    coreSupports(directory, 'faultOwners') &&
+    silences.some(
+      ({ source, key, until }) =>
+        key !== null && until > at && (source ?? senderId) === senderId && isUnderKey(report.key, key),
+    )
+  )
 }

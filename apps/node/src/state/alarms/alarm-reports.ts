@@ -82,8 +82,11 @@ export function reported(message: AlarmMessage, match: Match): Partial<Alarm> {
   const kept = isAcknowledged ? [] : isReplaced ? alarm.earlier : textsOf(alarm)
   const texts = { digest, earlier: limited(kept.filter(([, each]) => each !== digest)) }
   // The key of its latest event keeps a summary under that event's silence.
-  if (alarm.fault?.summary)
-    return { ...texts, alarmKey, priority: Math.max(alarm.priority, message.priority) }
+  if (alarm.fault?.summary) {
+    const { priority, ack } = strictestTerms(alarm, message)
+    const withinMs = message.hasFormerRules ? alarm.ack.withinMs : ack.withinMs
+    return { ...texts, alarmKey, priority, ack: { withinMs, from: 'any' } }
+  }
   return {
     ...texts,
     ...strictestTerms(alarm, message),

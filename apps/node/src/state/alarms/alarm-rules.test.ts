@@ -179,13 +179,13 @@ test('a silence keeps active faults, ends tested ones, and lists its events in 1
   expect([active, tested, ...events].map(state)).toEqual([
     'ringing',
     'ended',
-    'cleared',
-    'cleared',
-    'cleared',
+    'ringing',
+    'ringing',
+    'ringing',
   ])
   expect([texts(events[0]), alarm(events[0]).ack]).toEqual([['Overload', 'Detector 3', 'Cover removed'], any])
   wait(hour)
-  expect([state(send('Overload', event)), ringsOnce(alarm(events[0]))]).toEqual(['ringing', true])
+  expect([state(send('Overload', event)), ringsOnce(alarm(events[0]))]).toEqual(['ringing', false])
 })
 
 test('shelving covers 1 fault: its text, or the members that its group has', () => {

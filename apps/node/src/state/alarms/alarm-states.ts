@@ -46,7 +46,7 @@ export function stateOf(alarm: Alarm): AlarmState {
  */
 export function nextState(alarm: Alarm, previous: AlarmState, mustBeCleared: boolean): AlarmState {
   const { closed, clearedAt, taken, escalates, fault, alarmKey, reportedAt, ack } = alarm
-  if (closed === null) return clearedAt !== null || fault?.summary ? 'cleared' : 'ringing'
+  if (closed === null) return clearedAt !== null ? 'cleared' : 'ringing'
   if (previous === 'ended' || escalates !== null || fault?.summary) return 'ended'
   if (closed.reason === 'all-clear')
     return taken === null && !isReopened(alarm) && !ack.rollCall ? 'cleared' : 'ended'

@@ -166,6 +166,8 @@ export interface AlarmMessage extends Origin, Pick<Alarm, 'id' | 'seq' | 'priori
   digest: string
   isFromPerson: boolean
   isSilenced?: boolean
+  /** A silence names its fault, rather than its whole source. */
+  isSilencedByKey?: boolean
   /** A core node lacks the feature `followState`. */
   hasFormerRules?: boolean
   /** With `ack.onShift`: the people whom it asks. Never empty. */

@@ -1,19 +1,29 @@
 /** The rules of maintenance silences. The state machine runs them on a channel's setting, and a site on its queue. */
 
 import { silenceLimits } from '@holdfast/api/contract/duty-limits'
+import { isSameKey } from '@holdfast/api/contract/key-case'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { priorities } from '@holdfast/api/contract/names'
 import type { OperationFrame } from '@holdfast/api/contract/operations'
 import type { Refusal } from '@holdfast/api/contract/permissions/refusal'
 import { silenceRefusal } from '@holdfast/api/contract/permissions/sources'
 import { managesAlarms } from '../alarm-policy.ts'
-import { type Alarm, type AlarmSource, faultKeyOf, senderIdOf, subkeySeparator } from '../alarms/alarm.ts'
+import {
+  type Alarm,
+  type AlarmSource,
+  faultKeyOf,
+  isUnderKey,
+  type Origin,
+  senderIdOf,
+  subkeySeparator,
+} from '../alarms/alarm.ts'
 import { canAnswer } from '../alarms/alarm-access.ts'
 import { digestOf } from '../alarms/alarm-message.ts'
 import { stateOf } from '../alarms/alarm-states.ts'
 import { alertSenderId, isAlertSender } from '../built-in-programs.ts'
 import type { Participant } from '../conversation.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
+import { coreSupports } from '../feature-gates.ts'
 import type { Operation } from '../operations/codec.ts'
 import type { Setting } from '../settings/table.ts'
 
@@ -36,6 +46,8 @@ export interface Subject {
   members?: readonly string[] | undefined
   isRollCall?: boolean | undefined
   priority: number
+  /** The sender's own. */
+  severity?: number | undefined
 }
 
 const membersOf = (members: readonly (readonly [string, string])[] = []): string[] =>
@@ -47,16 +59,23 @@ export const subjectOf = (alarm: Alarm): Subject => ({
   members: membersOf(alarm.fault?.members),
   isRollCall: alarm.ack.rollCall,
   priority: alarm.priority,
+  severity: alarm.fault?.severity,
 })
 
+/** A syslog host and tag, or an MQTT topic. */
+const envelope = /^(?:\S+ )?\S+: /
+
 export const matches = (
-  { source, exceptSource, key, members, isByMember, priority }: Silence,
+  { source, exceptSource, key, hasPlainKey, members, isByMember, priority, severity }: Silence,
   subject: Subject,
 ): boolean =>
   (source === null ? exceptSource !== subject.senderId : source === subject.senderId) &&
-  (key === null || subject.key === key || subject.key.startsWith(key + subkeySeparator)) &&
+  (key === null ||
+    isUnderKey(subject.key, key) ||
+    (!hasPlainKey && isUnderKey(subject.key, key.replace(envelope, '')))) &&
   (members === undefined || (subject.members ?? []).every((name) => members.includes(name))) &&
   subject.priority <= (priority ?? Infinity) &&
+  (subject.severity ?? 0) <= (severity ?? Infinity) &&
   !(isByMember && subject.isRollCall)
 
 /** Whether a user may start and end the silences that are `shelved`. */
@@ -78,10 +97,10 @@ export const isShelving = ({ key, forMs }: SilenceFields): boolean =>
 
 export interface SilenceContext {
   directory: Directory
-  alarms: Pick<AlarmSource, 'latestWithKey'>
+  alarms: Pick<AlarmSource, 'latestWithKey' | 'openWithDigest'>
 }
 
-/** The silence of a group's key covers the members that are active now, so that it does not hide the next host's fault. Shelving does not cover a higher priority. */
+/** The silence of a group's key covers the members that are active now, so that it does not hide the next host's fault. Shelving does not cover a higher priority or severity. */
 export function scopeOf(
   { directory, alarms }: SilenceContext,
   { channelNo, personNo, data }: Operation,
@@ -90,15 +109,25 @@ export function scopeOf(
   const { source, key } = fields
   const [channel, author] = [directory.channelsByNo.get(channelNo), directory.peopleByNo.get(personNo)]
   if (!channel || !author || key === undefined) return {}
+  const isCurrent = coreSupports(directory, 'faultOwners')
+  const digest = isCurrent ? /^text:(.+)/.exec(key)?.[1] : undefined
+  const named = (origin: Origin) =>
+    alarms.latestWithKey(origin, key) ??
+    (digest === undefined ? undefined : alarms.openWithDigest(origin, digest))
   const active = directory
     .programs()
     .filter(({ id, no }) => channel.members.has(no) && (source ?? id) === id)
-    .flatMap(({ no }) => alarms.latestWithKey({ channelNo, senderNo: no }, key) ?? [])
+    .flatMap(({ no }) => named({ channelNo, senderNo: no }) ?? [])
     .filter((alarm) => stateOf(alarm) !== 'ended')
   const members = active.flatMap((alarm) => membersOf(alarm.fault?.members))
   const priority = Math.max(...active.map((alarm) => alarm.priority))
+  const severities = active.flatMap((alarm) => alarm.fault?.severity ?? [])
   const alerts = alertSenderId(directory)
   return {
+    ...(isCurrent && {
+      hasPlainKey: true,
+      ...(isShelving(fields) && severities.length > 0 && { severity: Math.max(...severities) }),
+    }),
     ...(!source && alerts && sourceSilenceRefusal(directory, author, alerts) && { exceptSource: alerts }),
     ...(isShelving(fields) && { shelved: true, ...(active.length > 0 && { priority }) }),
     ...(!managesAlarms(channel, author) && { isByMember: true }),
@@ -129,7 +158,9 @@ export function afterSilenceOperation(
   const by = context.directory.peopleByNo.get(personNo)?.id ?? ''
   const active = silences.filter(({ until }) => until > at)
   const ended = silences.filter(({ until }) => until <= at && until > at - endedSilenceMs)
-  const replaced = active.find((each) => each.source === source && each.key === key && each.at <= at)
+  const hasKey = (each: Silence) =>
+    coreSupports(context.directory, 'faultOwners') ? isSameKey(each.key, key) : each.key === key
+  const replaced = active.find((each) => each.source === source && hasKey(each) && each.at <= at)
   return [
     ...ended.slice(-silenceLimits.perChannel),
     ...active.filter((each) => each !== replaced),
@@ -164,18 +195,16 @@ export function withSilence(
   const { alarmKey, allClear, ack, fault } = data
   const key = faultKeyOf({ alarmKey, digest: digestOf(operation, data) })
   const members = membersOf(allClear ? fault?.resolved : fault?.members)
-  if (
-    !active.some((each) =>
-      matches(each, {
-        senderId: sender.id,
-        key,
-        members,
-        isRollCall: ack?.rollCall,
-        priority: allClear ? 0 : operation.priority,
-      }),
-    )
-  )
-    return operation
+  const subject = {
+    ...{ senderId: sender.id, key, members, isRollCall: ack?.rollCall },
+    ...(allClear ? { priority: 0 } : { priority: operation.priority, severity: fault?.severity }),
+  }
+  const agreed = coreSupports(directory, 'faultOwners')
+    ? active
+    : active.filter(
+        (each) => each.key === null || `${key}${subkeySeparator}`.startsWith(each.key + subkeySeparator),
+      )
+  if (!agreed.some((each) => matches(each, subject))) return operation
   const isAlarm = sender.can !== null && !allClear && priorities[operation.priority] === 'urgent'
   return { ...operation, data: { ...(isAlarm && { ack: deferredAck }), ...data, silenced: true } }
 }

@@ -226,6 +226,10 @@ export const settingsByPrefix = {
         shelved: z.literal(true).optional(),
         /** It covers the fault up to this index in `priorities`. */
         priority: z.int().optional(),
+        /** The same for the sender's own severity. */
+        severity: z.int().optional(),
+        /** Absent: the key may begin with a syslog host and tag, which the keys of reports do not. */
+        hasPlainKey: z.literal(true).optional(),
         /** Its author is no manager, so it does not cover a roll call. */
         isByMember: z.literal(true).optional(),
         /** The ID of the alert program, if the silence names no source and its author may not mute alerts. */

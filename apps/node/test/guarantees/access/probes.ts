@@ -225,7 +225,7 @@ export const probes = {
   faults: {
     uses: 'token',
     read: async (r) =>
-      (await call(r, 'alarms.faults', { limit: pageLimit, withSources: true })) +
+      (await call(r, 'alarms.faults', { limit: pageLimit, withSources: true, withKeys: true })) +
       (await call(r, 'alarms.faults', { limit: pageLimit, state: 'ended' })),
     expects: (r) => texts(askedAlarms(r)),
   },

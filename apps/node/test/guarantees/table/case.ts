@@ -20,7 +20,7 @@ export type Action =
       by: Person
       answer?: 'safe' | 'help'
     }
-  | { t: 'disconnect' | 'connect' | 'mute' | 'removeMember' | 'suspend' | 'suspend' | 'takeDuty'; by: Person }
+  | { t: 'disconnect' | 'connect' | 'mute' | 'removeMember' | 'suspend' | 'takeDuty'; by: Person }
   /** Without a signal, the pager's packets are dropped and its connection stays open. */
   | { t: 'loseSignal' | 'regainSignal'; by: Person }
   /** `deadlineS: null` sends an urgent message instead. */

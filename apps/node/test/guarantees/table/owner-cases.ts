@@ -4,11 +4,16 @@ import {
   type Case,
   containing,
   endSilence,
+  outageEnd,
+  outageEnds,
+  outageStarts,
   pause,
   quiet,
+  recoveryS,
   ring,
   ringing,
   silence,
+  together,
   wait,
   withField,
 } from './case.ts'
@@ -98,6 +103,33 @@ const silenceCases: Case[] = [
     ],
   },
   {
+    ...{ id: 'maintenance', title: 'welding in 1 zone, and a fire in another', rules: fire },
+    steps: [
+      ...[silence(3600, 'Zone 5 Workshop'), quiet(syslog('FIRE Zone 5 Workshop'))],
+      ring('a', syslog('FIRE Zone 6 Pharmacy'), 'Pharmacy'),
+    ],
+  },
+  {
+    ...{ id: 'maintenance_case', title: 'the key is typed in another case', rules: tripping },
+    steps: [silence(3600, 'PUMP 5'), quiet(syslog('Pump 5 tripped'))],
+  },
+  {
+    ...{ id: 'shelved_worse', title: "the sender's level rises, and the rule sets the priority" },
+    rules: [containing('Oxygen', 'ring', { key: 'oxygen', priority: 'urgent' })],
+    steps: [
+      ...[ring('a', syslog('Oxygen supply low', 4), 'supply low'), quiet(shelve(3600))],
+      ...[quiet(syslog('Oxygen supply low', 4)), ring('a', syslog('Oxygen supply empty', 0), 'supply empty')],
+    ],
+  },
+  {
+    ...{ id: 'maintenance_event', title: 'a fault without a key escalates after the maintenance' },
+    ...{ escalates: true, alarmRule: ringing(20) },
+    steps: [
+      ...[silence(), quiet(syslog('Freezer 2 compressor failed'), { forS: 30 })],
+      ...[ring('a', endSilence, 'compressor'), ring('c', wait, 'compressor', { forS: 20, reminds: 'a' })],
+    ],
+  },
+  {
     ...{ id: 'maintenance_taken', title: 'a fault was taken before the maintenance', rules: tripping },
     steps: [...taken('Fan 1 tripped'), silence(), ring('a', endSilence, 'Fan 1'), acknowledge(), pause(10)],
   },
@@ -130,7 +162,38 @@ const silenceCases: Case[] = [
   },
 ]
 
-const loadCases: Case[] = [
+const many = (count: number, text: string, severity: number) =>
+  Array.from({ length: count }, (_, index) => syslog(`${text} ${index}`, severity))
+
+const callCases: Case[] = [
+  {
+    ...{
+      id: 'heartbeat',
+      title: 'a logger that reports by mail falls silent',
+      beats: mail('Logger is running'),
+      only,
+    },
+    rules: [containing('Logger is running', 'ignore')],
+    steps: [
+      quiet(mail('Logger is running')),
+      ring('a', { t: 'stopBeats' }, 'Heartbeat missing', { forS: 16 }),
+    ],
+  },
+  {
+    ...{ id: 'flood', title: 'an emergency follows 300 warnings', only },
+    steps: [
+      ring(
+        'a',
+        together(...many(300, 'Filter warning', 4), syslog('Oxygen plant emergency', 0)),
+        'Oxygen plant',
+      ),
+    ],
+  },
+  {
+    ...{ id: 'storm', title: "a call follows 1,300 posted lines, above the source's rate limit", only },
+    rules: [containing('trend', 'post'), containing('CALL', 'ring', { key: '{after}' })],
+    steps: [ring('a', together(...many(1300, 'trend', 5), syslog('CALL Room 5', 5)), 'Room 5')],
+  },
   {
     ...{ id: 'nurse_mail', title: 'a cord is pulled again 3 s after its acknowledgement' },
     steps: [
@@ -140,4 +203,83 @@ const loadCases: Case[] = [
   },
 ]
 
-export const ownerCases: Case[] = [...peopleCases, ...silenceCases, ...loadCases]
+const cutLink: Case['only'] = ['cut link']
+const repeating = [containing('tripped', 'ring', { key: '{before}', repeats: true }), ...tripping.slice(1)]
+
+const edgeCases: Case[] = [
+  {
+    ...{ id: 'edge_up', title: 'an alarm of the site rings the core', atCore: 'a', only: cutLink },
+    steps: [
+      ring('a', mail('Clinic vaccine fridge 9 C'), 'vaccine fridge'),
+      acknowledge(),
+      outageStarts(),
+      outageEnds(),
+    ],
+  },
+  {
+    ...{ id: 'edge_duty', title: 'the link has just failed, and the holder is at the core' },
+    ...{ ...onDuty, atCore: 'a', only: cutLink },
+    steps: [
+      ...[outageStarts({ forS: 0 }), ring('b', syslog('Clinic oxygen low'), 'oxygen low', { forS: 35 })],
+      ...[acknowledge('b'), outageEnds()],
+    ],
+  },
+  {
+    ...{
+      id: 'edge_gone',
+      title: 'a fault comes and goes at an empty site',
+      atCore: 'a',
+      rules: tripping,
+      only: cutLink,
+    },
+    steps: [
+      ...[outageStarts(), quiet(syslog('Alarm loop tripped')), quiet(syslog('Alarm loop running', 5))],
+      ring('a', outageEnd, 'Alarm loop', { forS: recoveryS }),
+    ],
+  },
+  {
+    ...{ id: 'edge_human', title: 'a nurse raises an alarm during the outage', members: 'ab', only: cutLink },
+    steps: [ring('b', { t: 'raise', by: 'a', text: 'Collapse in waiting room' }, 'Collapse')],
+  },
+  {
+    ...{
+      id: 'edge_taken',
+      title: 'the site takes a fault, and the core sleeps on',
+      members: 'ab',
+      atCore: 'b',
+    },
+    ...{ rules: tripping, only: cutLink },
+    steps: [outageStarts(), ...taken('Pump tripped'), outageEnds()],
+  },
+  {
+    ...{
+      id: 'edge_coreesc',
+      title: 'a fault that the core took gets another text',
+      members: 'ab',
+      atCore: 'b',
+    },
+    ...{ rules: tripping, only: cutLink },
+    steps: [
+      ...[ring('ab', syslog('Freezer tripped', 3), 'Freezer'), acknowledge('b'), outageStarts()],
+      ...[ring('a', syslog('Freezer tripped again, -10 C', 3), '-10 C'), acknowledge(), outageEnds()],
+    ],
+  },
+  {
+    ...{
+      id: 'edge_return',
+      title: 'a taken fault repeats, clears and returns',
+      rules: repeating,
+      only: cutLink,
+    },
+    steps: [
+      ...[
+        ...taken('Chiller tripped'),
+        quiet(syslog('Chiller tripped', 3)),
+        quiet(syslog('Chiller running', 5)),
+      ],
+      ring('a', syslog('Chiller tripped', 3), 'Chiller'),
+    ],
+  },
+]
+
+export const ownerCases: Case[] = [...peopleCases, ...silenceCases, ...callCases, ...edgeCases]

@@ -241,10 +241,10 @@ const maintenanceCases: Case[] = [
     ],
   },
   {
-    ...{ id: 'sil_old', title: 'events during maintenance ring once, in 1 notice' },
+    ...{ id: 'sil_old', title: 'events during maintenance ring as 1 alarm' },
     steps: [
       ...[silence(), quiet(syslog('Cover removed')), quiet(syslog('Guard open'))],
-      ...[ring('a', endSilence, ['Cover removed', 'Guard open'], { forS: 20 }), pause(70)],
+      ...[ring('a', endSilence, ['Cover removed', 'Guard open'], { forS: 20 }), acknowledge(), pause(70)],
     ],
   },
   {

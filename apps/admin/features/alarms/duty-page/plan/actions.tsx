@@ -37,7 +37,7 @@ export const confirmRemoval = (title: string, text: string, run: () => Promise<u
 export const removeRole = ({ id, name }: DutyRoleView): void =>
   confirmRemoval(
     t`Remove “${name}”?`,
-    t`Its plan and overrides are deleted, and alarms no longer ring its holder first.`,
+    t`Its plan and overrides are deleted, and alarms no longer ring its holder first. Any escalation step that names this role then rings the role’s whole channel.`,
     async () => {
       await api.duty.remove.mutate({ role: id }).finally(reloadDuty)
       changeQuery(paths.duty(), { replace: true })

@@ -205,6 +205,7 @@ function silencesOf(
     members: fault.members?.map(([name]) => name),
     isRollCall: ack?.rollCall,
     priority: priorities.indexOf(priority),
+    severity: fault.severity,
   }
   return roster.silences(channel.id).filter((each) => each.until > clock.now() && matches(each, subject))
 }

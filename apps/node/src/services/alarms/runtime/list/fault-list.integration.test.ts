@@ -57,6 +57,8 @@ test('the list has 1 row per fault, by state and priority, with counts and filte
   ])
   const { faults, counts, sources, changesAt } = await anna.api.alarms.faults.query({ withSources: true })
   expect(counts).toEqual({ ringing: 3, cleared: 1, taken: 1, silenced: 1 })
+  const { keys } = await anna.api.alarms.faults.query({ source: program.id, limit: 0, withKeys: true })
+  expect(keys).toEqual(['Crane', 'Door', 'Fog', 'Gauge', 'Tank'])
   expect(faults[3]?.returns).toBe(2)
   expect(faults[5]?.silence).toMatchObject({ reason: 'At the workshop', shelved: true, until: changesAt })
   expect(sources?.map(({ id }) => id).sort()).toEqual([program.id, second.program.id].sort())

@@ -9,6 +9,7 @@ import {
   type FaultView,
   faultLimits,
 } from '@holdfast/api/contract/fault-list'
+import type Database from 'better-sqlite3'
 import type { Alarm } from '../../../../state/alarms/alarm.ts'
 import type { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
 import { isWaiting } from '../../../../state/alarms/alarm-states.ts'
@@ -17,6 +18,9 @@ import type { ChannelRecord } from '../../../../state/directory.ts'
 import { type FaultFilter, type FaultFilterOptions, FaultFilters } from './fault-filter.ts'
 import { readHistory } from './fault-history.ts'
 import type { ActiveFault, FaultIndex } from './fault-index.ts'
+import { faultNames } from './fault-names.ts'
+
+type FaultListOptions = FaultFilterOptions & { db: Database.Database }
 
 /** The alarms as 1 user sees them. */
 export interface AlarmReader {
@@ -32,12 +36,12 @@ type Groups = Record<ActiveFaultState, (readonly ActiveFault[])[]>
 const subjectOf = ({ escalates, escalatedHelp }: Alarm): string => `${escalates} ${escalatedHelp}`
 
 export class FaultList {
-  readonly #o: FaultFilterOptions
+  readonly #o: FaultListOptions
   readonly #rows: AlarmRows
   readonly #index: FaultIndex
   readonly #filters: FaultFilters
 
-  constructor(options: FaultFilterOptions, rows: AlarmRows, index: FaultIndex) {
+  constructor(options: FaultListOptions, rows: AlarmRows, index: FaultIndex) {
     this.#o = options
     this.#rows = rows
     this.#index = index
@@ -63,6 +67,7 @@ export class FaultList {
         silenced: count('silenced'),
       },
       ...(query.withSources && { sources: this.#sources(channels, groups) }),
+      ...(query.withKeys && { keys: this.#keys(query, channels, user.personNo) }),
       ...(changesAt < Infinity && { changesAt }),
       ...(query.state === 'ended'
         ? await this.#history(query, [...channelNos], reader, filter)
@@ -158,6 +163,11 @@ export class FaultList {
   #view(alarm: Alarm, reader: AlarmReader): AlarmView & Pick<FaultView, 'returns'> {
     const returns = this.#rows.countReturns(alarm)
     return { ...reader.view(alarm), ...(returns > 0 && { returns }) }
+  }
+
+  #keys({ source }: FaultsQuery, channels: readonly ChannelRecord[], personNo: number): string[] {
+    const senderNo = source === undefined ? null : (this.#o.directory.findPerson(source)?.no ?? 0)
+    return faultNames(this.#o.db, channels, { personNo, senderNo })
   }
 
   #sources(channels: readonly ChannelRecord[], groups: Groups): NonNullable<FaultPage['sources']> {
