@@ -30,6 +30,7 @@ test('a member filters the alarm report and exports it', async ({ contexts, node
 
   await page.getByRole('combobox', { name: 'Time zone' }).selectOption('Asia/Tokyo')
   await page.getByRole('combobox', { name: 'Period' }).selectOption('Last 7 days')
+  await page.reload()
   await page.getByText('Daily figures').click()
   await expect(page.getByRole('region', { name: 'Daily figures' }).getByRole('rowheader')).toHaveCount(7)
   await expectAccessible(page)

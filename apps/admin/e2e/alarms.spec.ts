@@ -76,6 +76,7 @@ test('an alarm for everyone rings until it is acknowledged, and its sender follo
   await panel.getByRole('button', { name: 'Export CSV' }).click()
   const csv = await readFile(await (await download).path(), 'utf8')
   expect(csv).toMatch(/reachable\W+needsHelp\W+silenced\W+viaEscalation\W+hasLeft/)
+  expect(csv).toMatch(/helpEndedAt\W+status\W*\r\n/)
   expect(csv).toContain("'=Maximiliane")
   expect(csv).toMatch(/Ingrid Holm.*true.*true.*true/)
 

@@ -22,7 +22,7 @@ export interface NtfyEvent {
   priority?: number
   sequence_id?: string
   click?: string
-  actions?: { label: string; url: string; method: string; headers: Record<string, string> }[]
+  actions?: { label: string; url: string; method: string; headers: Record<string, string>; clear: boolean }[]
 }
 
 export interface Credential {

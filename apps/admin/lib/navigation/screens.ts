@@ -31,6 +31,10 @@ export const alarmParameters = [
   'text',
   'page',
   'before',
+  'zone',
+  'days',
+  'first',
+  'last',
 ]
 
 export const withoutPanel = (search: string) =>

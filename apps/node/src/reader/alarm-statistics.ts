@@ -37,7 +37,7 @@ type Counted = [
 
 /**
  * `step` is reset when an alarm asks again, and copies can be missing because of their channel's retention or replication.
- * Either one therefore counts as an escalation.
+ * Either one therefore counts as an escalation. Without steps, only the timeline shows that an alarm went beyond the people on duty.
  *
  * The time to acknowledge starts at the receipt, which precedes `at` if the report waited in a spool.
  *
@@ -49,6 +49,8 @@ const storedSql = `
            a.id IN (SELECT alarmId FROM alarm_event INDEXED BY alarm_event_spooled WHERE event = 'spooled' AND lastAt >= 0),
            (SELECT min(a.at, min(spans ->> '$[0][0]')) FROM alarm_event WHERE alarmId = a.id AND event = 'spooled'), a.at),
          a.step > 0 OR EXISTS (SELECT 1 FROM alarm WHERE escalates = a.id)
+           OR EXISTS (SELECT 1 FROM alarm_event WHERE alarmId = a.id AND event IN ('escalation-requested', 'fallback')
+                         AND (event <> 'fallback' OR detail ->> 'reason' IN ('overdue', 'escalated', 'unreachable', 'not-received')))
            OR a.id IN (SELECT value FROM json_each(@escalated)), a.wasSilenced, a.priority
     FROM alarm a NOT INDEXED
    WHERE a.rowid IN (
@@ -108,7 +110,8 @@ function* readableAlarms(
     const firstSeq = firstSeqs.get(alarm.channelNo)
     const isReadable = firstSeq !== undefined && (seq === 0 || seq >= firstSeq)
     if (!isReadable || alarm.escalates !== null || at < start || at >= end) continue
-    const isEscalated = alarm.step > 0 || escalated.has(id) || storedCopy.get(id) !== undefined
+    const isEscalated =
+      alarm.step > 0 || Boolean(alarm.escalatedEarly) || escalated.has(id) || storedCopy.get(id) !== undefined
     const takenAt = alarm.firstTakenAt ?? alarm.taken?.at
     yield [
       at,

@@ -129,7 +129,7 @@ function classOf(row: Candidate, user: PagerMessagesQuestion['user'], isDirect: 
   if (data?.ack !== undefined) return 'alarm'
   if (kind === 'text' && data?.silenced) return null
   if (row.priority === urgent) return 'urgent'
-  if (kind === 'text' && data?.allClear) return 'allClear'
+  if (kind === 'text' && data?.allClear && !data.noFault) return 'allClear'
   return (isDirect && kind === 'text') || addsMention({ ...row, kind, data }, user) ? 'chat' : null
 }
 

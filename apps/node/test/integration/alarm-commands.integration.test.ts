@@ -54,20 +54,21 @@ test('send, ack, acks and alarms', async () => {
   expect((await asAnn.result('ack', channel, seq, '--answer', 'help')).err).toContain(correction)
   expect(await asSender('acks', channel, seq)).toContain('NEEDS HELP')
   await expect(asSender('acks', channel, seq, '--seen-safe', ann.name)).rejects.toThrow('add --end-help')
-  /** The columns `seenSafeBy`, `helpRequestedAt` and `helpEndedAt`. */
+  /** The columns `seenSafeBy`, `helpRequestedAt`, `helpEndedAt` and `status`. */
   const helpRecord = async () => {
     const lines = (await asSender('acks', channel, seq, '--csv')).split('\r\n')
     const cells = lines.find((line) => line.startsWith(`${ann.name},`))?.split(',') ?? []
-    return cells.slice(-3)
+    return cells.slice(-4)
   }
-  const [, requestedAt] = await helpRecord()
+  const [, requestedAt, , status] = await helpRecord()
+  expect(status).toBe('needs help')
   const time = expect.stringMatching(/^\d{4}-.*Z$/)
   await asSender('acks', channel, seq, '--seen-safe', ann.name, '--end-help')
-  expect(await helpRecord()).toEqual([sender.name, time, time])
+  expect(await helpRecord()).toEqual([sender.name, time, time, 'safe'])
   await asSender('acks', channel, seq, '--undo-seen-safe', ann.name)
-  expect(await helpRecord()).toEqual(['', requestedAt, ''])
+  expect(await helpRecord()).toEqual(['', requestedAt, '', 'needs help'])
   await asAnn('ack', channel, seq, '--answer', 'safe')
-  expect(await helpRecord()).toEqual(['', requestedAt, time])
+  expect(await helpRecord()).toEqual(['', requestedAt, time, 'safe'])
   expect(await asSender('acks', channel, seq, '--seen-safe', bo.name)).toMatch(/^Marked .* as seen safe/)
   expect(await asSender('acks', channel, seq)).toContain(`Seen safe by ${sender.name}`)
   expect(await asSender('acks', channel, seq, '--undo-seen-safe', bo.name)).toContain('no longer marked')

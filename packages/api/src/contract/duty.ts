@@ -5,6 +5,7 @@ import { type Caller, reference } from './calls.ts'
 import { dutyLimits } from './duty-limits.ts'
 import type { OwnDuty, OwnShift, OwnShiftsQuery } from './duty-shifts.ts'
 import { idSchema, lineSchema } from './names.ts'
+import type { UnreachableReason } from './reach.ts'
 import type { HasTexts } from './text-fields.ts'
 import { dateSchema, rangeDateSchema, timeOfDaySchema, timeZoneSchema } from './time-schemas.ts'
 import type { ZoneWarning } from './time-zone.ts'
@@ -152,7 +153,7 @@ export type DutyWarning =
   /** The first unintended gap within the notice period. `until` null: no later shift has a holder. */
   | { kind: 'gap'; from: number; until: number | null }
   /** The person has no pager or chat that can sound. `from` null: they are on duty now. */
-  | { kind: 'unreachable'; person: DutyPerson; from: number | null }
+  | { kind: 'unreachable'; person: DutyPerson; from: number | null; reason?: UnreachableReason }
   /** The node doubts its clock, so alarms ignore the plan and ring the whole channel. */
   | { kind: 'clock' }
 

@@ -15,7 +15,7 @@ export const features = {
   alarmRouting: '0.6.0',
   /** A taken fault rings again when it has no owner, and does not expire. */
   faultOwners: '0.6.0',
-  /** Nodes exchange the receipts of devices, and timelines have `delivered`. */
+  /** Nodes exchange the receipts of devices, timelines have `delivered`, and an all-clear can have `noFault`. */
   alarmReceipts: '0.6.0',
 } as const
 

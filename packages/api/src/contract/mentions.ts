@@ -12,6 +12,8 @@ export const channelAliases: readonly string[] = ['all', 'here', 'everyone']
 export interface Mentions {
   /** Person IDs; only members of the channel. */
   people?: string[]
+  /** Those of `people` who are mentioned as the holders of a duty role. */
+  holders?: string[]
   /** Group IDs. */
   groups?: string[]
   channel?: true

@@ -36,6 +36,8 @@ export interface MessageData {
   repeats?: true
   /** An all-clear that did not end the active fault with its key. Pagers do not show it. Only the core sets it. */
   stillActive?: true
+  /** An all-clear that named no fault to end. It is shown as an ordinary message. Only the core sets it. */
+  noFault?: true
   /** It was sent during a maintenance silence or its alarm's delay, and notifies nobody. Only a node sets it. */
   silenced?: true
   /** With `silenced`: the reason is the delay. */

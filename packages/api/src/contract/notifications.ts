@@ -24,7 +24,7 @@ export function notifies(
     from: string
     priority?: Priority | undefined
     deleted?: true
-    data?: Pick<MessageData, 'ack' | 'imported' | 'repeats' | 'silenced' | 'thread'> | undefined
+    data?: Pick<MessageData, 'ack' | 'imported' | 'mentions' | 'repeats' | 'silenced' | 'thread'> | undefined
   },
   { personId, level = 'all', isDirect, isMentioned, quietHours }: Recipient,
   now: number,
@@ -38,6 +38,8 @@ export function notifies(
   const thread = entry.data?.thread
   const isAddressed = isDirect || isMentioned || thread?.participants.includes(personId) === true
   if (level === 'none' || (!isAddressed && (level === 'mentions' || thread !== undefined))) return false
+  // The author asks for whoever is on duty, and cannot know that person's quiet hours.
+  if (entry.data?.mentions?.holders?.includes(personId)) return true
   return !quietHours || !isQuiet(quietHours, now)
 }
 

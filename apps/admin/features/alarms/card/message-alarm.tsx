@@ -32,7 +32,7 @@ export function MessageAlarm(props: MessageAlarmProps) {
     <>
       {props.children}
       {data?.silenced && <Note>{t`Sent without ringing`}</Note>}
-      {data?.allClear && (
+      {data?.allClear && !data.noFault && (
         <Note>{data.stillActive ? t`This all-clear did not end the fault` : t`All-clear`}</Note>
       )}
     </>

@@ -1,4 +1,5 @@
 import type { DutyPerson, DutyRoleView, DutySource, DutyWarning } from '@holdfast/api/contract/duty'
+import type { UnreachableReason } from '@holdfast/api/contract/reach'
 import { t } from '@lingui/core/macro'
 import { nodeNow } from '../../../lib/clock.ts'
 import { formatList } from '../../../lib/format.ts'
@@ -51,6 +52,14 @@ export function warningTexts(warnings: readonly DutyWarning[], timeZone?: string
   return [...new Set(texts)]
 }
 
+const obstacleTexts: Record<UnreachableReason, string> = {
+  'sound-blocked': t`their browser blocks the sound until they click the page`,
+  'not-responding': t`their browser tab does not respond`,
+  'no-quorum': t`they are connected to a node without a quorum`,
+  'not-replicated': t`they are connected to a site that lacks the channel`,
+  'not-connected': t`no phone or chat is connected`,
+}
+
 export function warningText(warning: DutyWarning, timeZone?: string): string {
   if (warning.kind === 'clock')
     return t`The node’s clock may be wrong. Alarms ignore the plan and ring the whole channel, unless the role is taken.`
@@ -60,7 +69,8 @@ export function warningText(warning: DutyWarning, timeZone?: string): string {
       ? t`Gap in the plan from ${from}.`
       : t`Gap in the plan from ${from} to ${{ until: momentText(warning.until, timeZone) }}.`
   const name = personName(warning.person)
+  const reason = obstacleTexts[warning.reason ?? 'not-connected']
   return warning.from === null
-    ? t`${name} cannot be rung: no phone or chat is connected.`
-    : t`${name} is on duty from ${from}, but no phone or chat is connected.`
+    ? t`${name} cannot be rung: ${reason}.`
+    : t`${name} is on duty from ${from}, but cannot be rung now: ${reason}.`
 }

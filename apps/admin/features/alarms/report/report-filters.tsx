@@ -7,6 +7,7 @@ import { once } from '../../../lib/once.ts'
 import { channelTitle } from '../../../live/channels/channel-looks.tsx'
 import { useLive } from '../../../live/use-messaging.tsx'
 import css from './report.module.css'
+import { presetDays } from './report-address.ts'
 
 interface ReportFiltersProps {
   filters: AlarmReportQuery
@@ -14,8 +15,6 @@ interface ReportFiltersProps {
   shown: AlarmReport | undefined
   onChange(filters: AlarmReportQuery): void
 }
-
-const presetDays = [7, 30, 90, 365]
 
 const timeZones = once(() => timeZoneChoices(localTimeZone()))
 

@@ -1,13 +1,12 @@
 'use client'
 import { alarmReportCsv } from '@holdfast/api/client/alarm-report-csv'
 import type { AlarmReportQuery } from '@holdfast/api/contract/alarm-report'
-import { type AlarmReport, alarmReportLimits } from '@holdfast/api/contract/alarm-report-view'
-import { localTimeZone } from '@holdfast/api/contract/time-zone'
+import type { AlarmReport } from '@holdfast/api/contract/alarm-report-view'
 import { t } from '@lingui/core/macro'
 import { ArrowLeftIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-left-icon'
 import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
-import { useState } from 'react'
+import { useMemo } from 'react'
 import { IconButton } from '../../../components/chat/icon-button.tsx'
 import layout from '../../../components/chat/messages.module.css'
 import { TextButton } from '../../../components/chat/text-button.tsx'
@@ -16,13 +15,14 @@ import { useSettled } from '../../../components/hooks/use-settled.ts'
 import { trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
 import { downloadText } from '../../../lib/download.ts'
-import { changeQuery } from '../../../lib/navigation/page-query.ts'
+import { changeQuery, usePageQuery } from '../../../lib/navigation/page-query.ts'
 import { paths } from '../../../lib/paths.ts'
 import { TimeZoneWarning } from '../../../live/time-zone-warning.tsx'
 import frame from '../../messaging/panes/frame.module.css'
 import { Loading } from '../../messaging/panes/nothing-open.tsx'
 import { LongStanding } from './alarm-load.tsx'
 import css from './report.module.css'
+import { addressOf, filtersOf } from './report-address.ts'
 import { ReportFigures } from './report-figures.tsx'
 import { ReportFilters } from './report-filters.tsx'
 
@@ -36,10 +36,9 @@ const exportCsv = (report: AlarmReport): void =>
   )
 
 export function ReportPage() {
-  const [filters, setFilters] = useState<AlarmReportQuery>(() => ({
-    days: alarmReportLimits.defaultDays,
-    timeZone: localTimeZone(),
-  }))
+  const search = usePageQuery().toString()
+  const filters = useMemo(() => filtersOf(new URLSearchParams(search)), [search])
+  const setFilters = (next: AlarmReportQuery): void => changeQuery(addressOf(next), { replace: true })
   const asked = useSettled(filters)
   const query = useQuery({
     ...trpc.alarms.report.queryOptions(asked),

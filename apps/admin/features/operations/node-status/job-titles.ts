@@ -37,6 +37,7 @@ const titles: Record<string, string> = {
   'cluster-update': t`Cluster update`,
   'core-readiness': t`Core readiness check`,
   'database-flush': t`Database flush`,
+  'pager-receipts': t`Checking deliveries to pagers`,
   'dead-connections': t`Closing dead connections`,
   'deferred-writes': t`Deferred writes`,
   'device-connections': t`Recording device connections`,

@@ -4,6 +4,7 @@ import { csvLines } from '@holdfast/api/client/csv-lines'
 import type { AlarmRecipient, AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { UnreachableQuery } from '@holdfast/api/contract/alarms'
 import { clientIdSchema } from '@holdfast/api/contract/names'
+import { exportedStatus } from '@holdfast/api/contract/recipient-status'
 import { type Command, Option } from 'commander'
 import { matching, oneOf } from '../arguments.ts'
 import { CommandError } from '../errors.ts'
@@ -130,7 +131,7 @@ async function listRecipients(typed: TypedAlarm, flags: AcksFlags): Promise<void
   const { channel, message } = await locate(remote, typed)
   const target = typeof message === 'number' ? { channel, seq: message } : { channel, ...message }
   const { alarm, recipients } = await remote.api.alarms.recipients.query(target)
-  if (flags.csv) return printExact(recipientsCsv(recipients))
+  if (flags.csv) return printExact(recipientsCsv(recipients, alarm))
   if (!flags.json)
     print(`Alarm ${stateText(alarm)}; ${alarm.acknowledged} of ${alarm.recipients} acknowledged.`)
   if (!flags.json && alarm.onDuty) print(`On duty: ${onDutyText(alarm)}.`)
@@ -165,7 +166,7 @@ function remark({ needsHelp, seenSafeBy, viaEscalation, hasLeft, standby }: Alar
   return hasLeft ? 'left or suspended' : standby ? 'standby' : null
 }
 
-function recipientsCsv(recipients: readonly AlarmRecipient[]): string {
+function recipientsCsv(recipients: readonly AlarmRecipient[], alarm: AlarmView): string {
   const columns = [
     'person',
     'displayName',
@@ -182,6 +183,7 @@ function recipientsCsv(recipients: readonly AlarmRecipient[]): string {
     'seenSafeBy',
     'helpRequestedAt',
     'helpEndedAt',
+    'status',
   ] as const
   const time = (at: number | null = null) => (at === null ? null : new Date(at).toISOString())
   const rows = recipients.map((each) => ({
@@ -190,6 +192,7 @@ function recipientsCsv(recipients: readonly AlarmRecipient[]): string {
     acknowledgedAt: time(each.acknowledgedAt),
     helpRequestedAt: time(each.helpRequestedAt),
     helpEndedAt: time(each.helpEndedAt),
+    status: exportedStatus(each, alarm),
   }))
   return csvLines([[...columns], ...rows.map((row) => columns.map((column) => row[column]))])
 }

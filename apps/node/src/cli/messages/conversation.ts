@@ -280,7 +280,7 @@ function lineOf(entry: ShownEntry, name: string): string {
 
 function alarmMark({ data }: ShownEntry): string {
   if (data?.stillActive) return `${red('[all-clear that did not end the fault]')} `
-  if (data?.allClear) return `${green('[all-clear]')} `
+  if (data?.allClear && !data.noFault) return `${green('[all-clear]')} `
   if (!data?.ack) return ''
   const kind = data.escalates ? `escalation step ${data.escalates.step}` : 'alarm'
   return `${red(`[${kind}: acknowledge within ${formatDeadline(data.ack.withinMs)}]`)} `

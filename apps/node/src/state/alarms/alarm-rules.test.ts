@@ -252,12 +252,13 @@ test('the all-clear of another occurrence ends nothing, and is marked so', () =>
   const sent = send('Pump 1', { occurrence: '2' })
   const results = ['1', '2', '2'].map((occurrence) => {
     const { seq } = clear({ occurrence })
-    return [state(sent), rows.message(1, seq).data.stillActive]
+    const { stillActive, noFault } = rows.message(1, seq).data
+    return [state(sent), stillActive, noFault]
   })
   expect(results).toEqual([
-    ['ringing', true],
-    ['cleared', undefined],
-    ['cleared', undefined],
+    ['ringing', true, undefined],
+    ['cleared', undefined, undefined],
+    ['cleared', undefined, true],
   ])
 })
 

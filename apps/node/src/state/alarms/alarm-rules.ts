@@ -1,6 +1,7 @@
 /** Applies reports and all-clears by the table in alarm-states.ts. */
 import type { AckRequest, CloseReason } from '@holdfast/api/contract/alarm-state'
 import type { MessageData } from '@holdfast/api/contract/message-data'
+import { coreSupports } from '../feature-gates.ts'
 import {
   type Acknowledgement,
   type Alarm,
@@ -25,10 +26,13 @@ export class AlarmRules extends OperatorActions {
   /** The fields that a message gains from the alarm that it opens, joins or names. */
   joinData(
     message: AlarmMessage,
-  ): Pick<MessageData, 'joins' | 'repeats' | 'stillActive' | keyof typeof delayed> {
+  ): Pick<MessageData, 'joins' | 'repeats' | 'stillActive' | 'noFault' | keyof typeof delayed> {
     if (message.allClear) {
       if (this.#leavesActive(message)) return { stillActive: true }
-      const cleared = this.clearedBy(message).filter((alarm) => stateOf(alarm) !== 'ended')
+      const named = this.clearedBy(message)
+      if (!named.some((alarm) => isAbout(message, alarm)) && coreSupports(this.directory, 'alarmReceipts'))
+        return { noFault: true }
+      const cleared = named.filter((alarm) => stateOf(alarm) !== 'ended')
       return cleared.length > 0 && cleared.every((alarm) => isTransient(alarm, message)) ? delayed : {}
     }
     const match = matchOf(this.store, message)

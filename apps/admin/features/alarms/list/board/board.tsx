@@ -1,5 +1,6 @@
 'use client'
 import type { AlarmRecipient } from '@holdfast/api/contract/alarm-state'
+import { type Status, statusOf } from '@holdfast/api/contract/recipient-status'
 import { t } from '@lingui/core/macro'
 import { memo, useState } from 'react'
 import { formatNumber } from '../../../../lib/format.ts'
@@ -8,15 +9,7 @@ import { isolated, shortTime } from '../../card/alarm-state.tsx'
 import lists from '../../card/lists.module.css'
 import css from './board.module.css'
 import { HelpMessages } from './help-messages.tsx'
-import {
-  byStatus,
-  filters,
-  type RecipientFilter,
-  type Selection,
-  type Status,
-  siteCounts,
-  statusOf,
-} from './recipients.ts'
+import { byStatus, filters, type RecipientFilter, type Selection, siteCounts } from './recipients.ts'
 import { SeenSafeButton } from './seen-safe-button.tsx'
 
 const pagePeople = 200

@@ -1,5 +1,6 @@
 'use client'
-import type { AlarmRecipient, AlarmRef } from '@holdfast/api/contract/alarm-state'
+import type { AlarmRecipient, AlarmRef, AlarmView } from '@holdfast/api/contract/alarm-state'
+import { exportedStatus } from '@holdfast/api/contract/recipient-status'
 import { t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
 import { useContext, useEffect, useMemo } from 'react'
@@ -17,7 +18,7 @@ import { Board } from './board.tsx'
 import { HelpMessagesProvider } from './help-messages.tsx'
 import { RollCallContext } from './seen-safe-button.tsx'
 
-const columns: CsvColumns<AlarmRecipient> = {
+const columnsFor = (alarm: AlarmView): CsvColumns<AlarmRecipient> => ({
   person: (row) => row.person,
   displayName: (row) => row.displayName,
   site: (row) => row.site,
@@ -34,7 +35,8 @@ const columns: CsvColumns<AlarmRecipient> = {
   seenSafeBy: (row) => row.seenSafeBy ?? null,
   helpRequestedAt: (row) => csvTime(row.helpRequestedAt ?? null),
   helpEndedAt: (row) => csvTime(row.helpEndedAt ?? null),
-}
+  status: (row) => exportedStatus(row, alarm),
+})
 
 /** For the sender and managers: the recipients of the alarm in the address. */
 export function RecipientsPanel() {
@@ -74,7 +76,7 @@ function Recipients({ target }: { target: AlarmRef }) {
         data && (
           <ExportButton
             name="acknowledgements"
-            columns={columns}
+            columns={columnsFor(data.alarm)}
             loadPage={loadAll}
             rowKey={(row) => row.personId}
           />

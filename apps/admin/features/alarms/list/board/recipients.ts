@@ -1,16 +1,6 @@
 import type { AlarmRecipient } from '@holdfast/api/contract/alarm-state'
 import { foldText } from '@holdfast/api/contract/name-match'
-
-/** In the order of the board. */
-export const statuses = ['help', 'missing', 'answered', 'escalation', 'left'] as const
-export type Status = (typeof statuses)[number]
-
-export function statusOf({ needsHelp, viaEscalation, acknowledged, hasLeft }: AlarmRecipient): Status {
-  if (needsHelp) return 'help'
-  if (viaEscalation) return 'escalation'
-  if (acknowledged) return 'answered'
-  return hasLeft ? 'left' : 'missing'
-}
+import { statuses, statusOf } from '@holdfast/api/contract/recipient-status'
 
 export type RecipientFilter = 'all' | 'waiting' | 'acknowledged' | 'unreachable'
 

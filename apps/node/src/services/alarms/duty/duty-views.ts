@@ -25,7 +25,7 @@ export interface DutyViewsOptions {
   directory: Directory
   roster: Roster
   clock: Clock
-  presence: Pick<Presence, 'reachOf'>
+  presence: Pick<Presence, 'unreachableReason'>
 }
 
 export class DutyViews {
@@ -98,10 +98,12 @@ export class DutyViews {
     const soon = periods.filter(({ from }) => from < now + dutyLimits.unreachableWarningMs)
     for (const person of this.people(role, [...new Set(soon.flatMap(({ people }) => people))])) {
       const first = soon.find(({ people }) => people.includes(person.id))
-      if (presence.reachOf(person.id, channel) === null)
+      const reason = presence.unreachableReason(person.id, channel)
+      if (reason !== null)
         warnings.push({
           kind: 'unreachable',
           person,
+          reason,
           from: first && first !== periods[0] ? first.from : null,
         })
     }

@@ -250,7 +250,7 @@ export class AlarmQueries implements Part, AlarmsApi {
     return { ...view, actions: offeredActions(context, alarm, personNo, facts) }
   }
 
-  /** An acknowledgement implies both receipts, which a pager does not send. */
+  /** The person's own answer implies both receipts, which a pager does not send. A leader's "Seen safe" does not. */
   #recipient(
     alarm: Alarm,
     person: PersonRecord,
@@ -259,14 +259,15 @@ export class AlarmQueries implements Part, AlarmsApi {
   ): Omit<AlarmRecipient, 'reachable'> {
     const seq = alarm.revisionSeq ?? alarm.seq
     const acknowledged = answer !== undefined
+    const hasAnswered = acknowledged && !alarm.seenSafe.some(({ personNo }) => personNo === person.no)
     const { devices, lastSite } = this.#o.presence.stateOf(person)
     return {
       person: person.name,
       personId: person.id,
       displayName: person.displayName,
       site: answer?.site ?? devices[0]?.site ?? lastSite ?? null,
-      received: acknowledged || (seq > 0 && delivered >= seq),
-      read: acknowledged || (seq > 0 && read >= seq),
+      received: hasAnswered || (seq > 0 && delivered >= seq),
+      read: hasAnswered || (seq > 0 && read >= seq),
       acknowledged,
       acknowledgedAt: answer?.at ?? null,
     }

@@ -22,7 +22,10 @@ export class AlarmRepeats implements BoardListener {
     const { ringer } = this.#o
     const { alarm, recipients, routing } = current
     const steps = this.#stepsOf(current)
-    for (const step of steps) if (step.alarm.id !== alarm.id) this.#set(step, steps)
+    // An answer closes all steps in 1 commit, but the board reads them one by one.
+    const isStillWaiting = (step: BoardAlarm) =>
+      isWaiting(this.#o.board.overlay.get(step.alarm.id) ?? step.alarm)
+    for (const step of steps) if (step.alarm.id !== alarm.id && isStillWaiting(step)) this.#set(step, steps)
     this.#set(current, steps)
     // A client does not sound a message that is already over.
     if (previous === undefined && ringsOnce(alarm)) ringer.remind(alarm.id)

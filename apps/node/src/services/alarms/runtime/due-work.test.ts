@@ -17,7 +17,7 @@ import { AlarmRinger } from './alarm-ringer.ts'
 import { Escalator } from './escalator.ts'
 import { Reopener } from './reopening/reopener.ts'
 import { AlarmRouter } from './routing/alarm-router.ts'
-import { receiptKey } from './routing/deliveries.ts'
+import { receiptKey } from './routing/hearing.ts'
 
 const [second, hour] = [1000, 3_600_000]
 const [olga, anna, cara] = [1, 2, 4]

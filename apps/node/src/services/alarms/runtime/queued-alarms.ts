@@ -58,6 +58,7 @@ export class QueuedAlarms extends AlarmOverlay {
   /** The messages with a queued deletion, by channel number and position. */
   readonly #deleted = new Set<string>()
   /** IDs of the alarms that the current operation has changed. */
+  readonly #allClears = new Map<string, ReturnType<AlarmRules['joinData']>>()
   #changed = new Set<string>()
 
   constructor(options: QueuedAlarmsOptions) {
@@ -72,6 +73,11 @@ export class QueuedAlarms extends AlarmOverlay {
     if (entry.name === 'send') this.#post(entry)
     else this.#perform(entry)
     return this.#changed
+  }
+
+  /** The fields that the core would add to a queued all-clear. */
+  allClearData(ref: { from: string; id: string }): ReturnType<AlarmRules['joinData']> | undefined {
+    return this.#allClears.get(alarmId(ref))
   }
 
   /** The alarm that a stored or queued message opened or joined. */
@@ -161,6 +167,7 @@ export class QueuedAlarms extends AlarmOverlay {
     const position = this.#place(entry)
     this.#attach(entry, position)
     const message = alarmMessageOf(entry, { seq: 0, position, at }, this, directory)
+    if (message?.allClear) this.#allClears.set(message.id, this.#rules.joinData(message))
     const id = message && this.#rules.post(message)
     if (!message || !id) return
     this.#alarmOfMessage.set(message.id, id)

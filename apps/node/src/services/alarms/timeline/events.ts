@@ -2,7 +2,7 @@
 import { type TimelineEvent, timelineEvents } from '@holdfast/api/contract/alarm-timeline'
 import { detailText, mergeSpans, type TimelineRecord } from '../../../state/alarms/timeline-spans.ts'
 
-/** Nodes that are cut off from each other ring a spooled alarm within this time. */
+/** Nodes that are cut off from each other ring a spooled alarm within this time, and a step posts its copies within it. */
 const sameMomentMs = 2000
 
 const rank = new Map(timelineEvents.map((name, index) => [name, index]))
@@ -80,6 +80,24 @@ function withoutRestatements(events: TimelineEvent[]): TimelineEvent[] {
         return each
     }
   })
+}
+
+/** A step posts 1 copy for each target. Those without a channel's name become 1 event, with all the people that they name. */
+export function withMergedTargets(events: readonly TimelineEvent[]): TimelineEvent[] {
+  const merged: TimelineEvent[] = []
+  const latest = new Map<string, TimelineEvent>()
+  for (const each of events) {
+    const key = each.event === 'escalated' && !each.channel ? `${each.step} ${each.reason}` : null
+    const first = key === null ? undefined : latest.get(key)
+    if (first !== undefined && Math.abs(each.at - first.at) <= sameMomentMs) first.people.push(...each.people)
+    else if (key === null) merged.push(each)
+    else {
+      const copy = { ...each, people: [...each.people] }
+      latest.set(key, copy)
+      merged.push(copy)
+    }
+  }
+  return merged
 }
 
 /** The event for those of its people who pass the test; none if nobody does. */

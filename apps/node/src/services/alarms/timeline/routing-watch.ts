@@ -16,7 +16,7 @@ export interface RoutingWatchOptions {
   clock: Pick<Clock, 'now'>
   standing: Pick<Standing, 'leads' | 'readOnly' | 'remoteCore' | 'isGateway'>
   presence: Pick<Presence, 'unreachableReason' | 'connectionsOf' | 'version'>
-  roster: Pick<Roster, 'silences'>
+  roster: Pick<Roster, 'silences' | 'roles' | 'holders'>
   liveAlarms: Pick<AlarmBoard, 'open' | 'router'>
   timeline: TimelineRecorder
 }
@@ -47,6 +47,8 @@ const isSubset = (a: ReadonlySet<number>, b: ReadonlySet<number>): boolean =>
 export class RoutingWatch implements BoardListener {
   readonly #o: RoutingWatchOptions
   #moments: Moment[] = []
+  /** By role ID, the holders at the last update that had open alarms. */
+  #holders = new Map<string, string>()
   /** Undefined before the first update. */
   #wasLeader: boolean | undefined
 
@@ -60,10 +62,9 @@ export class RoutingWatch implements BoardListener {
     if (!isWaiting(alarm) || !timeline.isOn) return
     if (previous && routingOf(previous) === routingOf(current) && isSubset(recipients, previous.recipients))
       return
-    const isCutOff = standing.remoteCore ? !standing.remoteCore.state.isLive : standing.readOnly() !== null
     // A stored alarm that is new to a node without the leader comes from that node's start.
     const isNews = previous !== undefined || alarm.seq === 0
-    if (standing.leads() || (isCutOff && isNews && !standing.isGateway)) this.#record(current, previous)
+    if (standing.leads() || (this.#isCutOff && isNews)) this.#record(current, previous)
   }
 
   acknowledged(): void {}
@@ -75,6 +76,7 @@ export class RoutingWatch implements BoardListener {
     if (isLeader && this.#wasLeader === false)
       for (const current of liveAlarms.open.values()) this.#record(current, undefined)
     this.#wasLeader = isLeader
+    if (isLeader || this.#isCutOff) this.#recordHandovers()
     for (let examined = 0; examined < watchLimits.examined;) {
       const moment = this.#moments.shift()
       if (moment === undefined) return
@@ -84,6 +86,31 @@ export class RoutingWatch implements BoardListener {
       for (const [reason, people] of Map.groupBy(waiting, (personNo) => this.#skipReason(moment, personNo)))
         if (reason !== null) timeline.note(alarm.id, { event: 'skipped', reason }, moment.at, people)
     }
+  }
+
+  get #isCutOff(): boolean {
+    const { standing } = this.#o
+    if (standing.isGateway) return false
+    return standing.remoteCore ? !standing.remoteCore.state.isLive : standing.readOnly() !== null
+  }
+
+  /** A handover does not change the routing of an alarm that already rings everyone. */
+  #recordHandovers(): void {
+    const { roster, liveAlarms, timeline, clock } = this.#o
+    const changed = new Map<string, number[]>()
+    const previous = this.#holders
+    this.#holders = new Map()
+    for (const role of liveAlarms.open.size === 0 ? [] : roster.roles()) {
+      const holders = roster.holders([role])
+      this.#holders.set(role.id, holders.join())
+      if ((previous.get(role.id) ?? holders.join()) !== holders.join()) changed.set(role.name, holders)
+    }
+    for (const current of changed.size === 0 ? [] : liveAlarms.open.values())
+      for (const { role } of current.routing.fallback ? liveAlarms.router.dutiesOf(current) : []) {
+        const holders = changed.get(role)
+        if (holders)
+          timeline.note(current.alarm.id, { event: 'on-duty', reason: null, role }, clock.now(), holders)
+      }
   }
 
   #record(current: BoardAlarm, previous: BoardAlarm | undefined): void {

@@ -25,7 +25,7 @@ import { messageKey } from '../../../state/keys.ts'
 import { demandDevice } from '../../identity/auth/device-policy.ts'
 import type { AlarmBoard } from '../runtime/alarm-board.ts'
 import { derivedRecords } from './alarm-records.ts'
-import { eventsOf, inOrder, withPeople } from './events.ts'
+import { eventsOf, inOrder, withMergedTargets, withPeople } from './events.ts'
 import { type TimelineReader, timelineAccess } from './timeline-access.ts'
 import type { TimelineWriter } from './timeline-writer.ts'
 
@@ -71,9 +71,11 @@ export class TimelineQueries implements Part, AlarmTimelineApi {
     const unstored = Map.groupBy(timelineWriter.unstored(), (record) => record.alarm)
     const own = this.#recordsOf(alarm, unstored)
     const escalations = liveAlarms.overlay.escalationsOf(alarm.id).sort((a, b) => a.at - b.at)
-    const steps = escalations
-      .slice(0, timelineLimits.escalations)
-      .flatMap((each) => this.#stepEvents(each, alarm, reader, unstored))
+    const steps = withMergedTargets(
+      escalations
+        .slice(0, timelineLimits.escalations)
+        .flatMap((each) => this.#stepEvents(each, alarm, reader, unstored)),
+    )
     const isOwnOnly = timelineAccess(reader, alarm) === 'own'
     const events = eventsOf(own).flatMap((each) => {
       if (each.event === 'opened') return { ...each, ...this.#firstText(alarm, person.no) }
@@ -128,7 +130,11 @@ export class TimelineQueries implements Part, AlarmTimelineApi {
     if (timelineAccess(reader, escalation, original) === null) return [posted]
     const channel = this.#nameOf(channelNo)
     const events = eventsOf(this.#recordsOf(escalation, unstored, true)).filter(isStepEvent)
-    return [{ ...posted, ...(channel && { channel }) }, ...events.map((each) => ({ ...each, step }))]
+    const { directory, liveAlarms } = this.#o
+    const target = channel
+      ? { channel }
+      : { people: [...recipientsOf(liveAlarms.overlay, directory, escalation)] }
+    return [{ ...posted, ...target }, ...events.map((each) => ({ ...each, step }))]
   }
 
   #firstText({ channelNo, seq }: Alarm, personNo: number): Pick<TimelineFacts, 'text' | 'nodeText'> {

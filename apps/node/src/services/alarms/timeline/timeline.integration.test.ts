@@ -11,14 +11,16 @@ import { nextAlarm, nextRing, perform } from '../runtime/runtime-fixture.ts'
 const shared = sharedFacility()
 const ack = { withinMs: 3_600_000, from: 'any' } as const
 
-/** 1 line per person, with the names that the test uses. */
+/** 1 line per person, with the names that the test uses. Receipts arrive at any later time, so they are left out. */
 function linesOf({ events, people }: AlarmTimeline, names: Record<string, { id: string }>): string[] {
   const nameOf = (index: number) => Object.keys(names).find((name) => names[name].id === people[index].id)
-  return events.flatMap(({ event, reason, device, site, step, people: indexes }) =>
-    (indexes.length === 0 ? [undefined] : indexes.map(nameOf).sort()).map((name) =>
-      [step && `step ${step}`, event, name, reason, device, site && 'site'].filter(Boolean).join(' '),
-    ),
-  )
+  return events
+    .filter(({ event }) => event !== 'delivered')
+    .flatMap(({ event, reason, device, site, step, people: indexes }) =>
+      (indexes.length === 0 ? [undefined] : indexes.map(nameOf).sort()).map((name) =>
+        [step && `step ${step}`, event, name, reason, device, site && 'site'].filter(Boolean).join(' '),
+      ),
+    )
 }
 
 function operate(client: RawClient, frame: object, answer: 'ack' | 'pending' = 'ack') {
@@ -76,6 +78,12 @@ test('a timeline explains who was rung and who was not, and later changes do not
     'skipped olga off-duty',
   ])
 
+  const receivers = async () =>
+    (await api.alarms.timeline.query(target)).events.flatMap((each) =>
+      each.event === 'delivered' ? each.device : [],
+    )
+  await expect.poll(async () => (await receivers()).sort()).toEqual(['browser', 'pager'])
+
   perform(atAnna, 'escalateAlarm', alarm)
   await nextRing(atBen)
   perform(atChief, 'acknowledge', await nextAlarm(atChief, () => true))
@@ -88,7 +96,7 @@ test('a timeline explains who was rung and who was not, and later changes do not
     'fallback escalated',
     'skipped carl not-connected',
     'sent ben browser',
-    'step 1 escalated',
+    'step 1 escalated chief',
     'step 1 sent chief browser',
     'step 1 acknowledged chief',
     'all-clear ben',
@@ -119,6 +127,35 @@ test('a timeline explains who was rung and who was not, and later changes do not
   expect(JSON.stringify(await api.alarms.timeline.query(target))).not.toContain('is hot')
 })
 
+test('a timeline has a late handover and 1 event for a step, and no ring after the answer', async () => {
+  const core = shared.node
+  const { api } = core.owner
+  const [anna, ben, chief] = await Promise.all([1, 2, 3].map(() => core.newPerson()))
+  const channel = await core.newChannel([anna, ben])
+  const { id: role } = await api.duty.create.mutate({ name: uniqueName('Fitter'), channel, timeZone: 'UTC' })
+  const [atAnna, atBen, atChief] = await Promise.all([anna, ben, chief].map((each) => core.connect(each)))
+  await operate(atAnna, { t: 'takeDuty', channel, role })
+  const { seq } = await api.messages.post.mutate({ channel, text: 'Pump 3 is hot', ack })
+  const timeline = () => api.alarms.timeline.query({ channel, seq })
+  const read = async () => linesOf(await timeline(), { anna, ben, chief })
+  await operate(atAnna, { t: 'escalateAlarm', channel, seq })
+  await expect.poll(read).toContain('fallback escalated')
+  await operate(atBen, { t: 'takeDuty', channel, role })
+  await expect.poll(read).toContain('on-duty ben')
+  await expect.poll(async () => (await api.alarms.report.query({ channel })).total.escalated).toBe(1)
+
+  await api.alarmPolicy.set.mutate({ channel, steps: [{ people: [ben.id, chief.id] }] })
+  const copy = await nextAlarm(atChief, () => true)
+  await nextAlarm(atBen, ({ channel: other }) => other !== channel)
+  const rings = async () => (await read()).filter((line) => line.startsWith('sent'))
+  const before = await rings()
+  perform(atChief, 'acknowledge', copy)
+  await nextAlarm(atAnna, ({ state }) => state === 'ended')
+  expect(await rings()).toEqual(before)
+  const steps = (await timeline()).events.filter(({ event }) => event === 'escalated')
+  expect(steps).toMatchObject([{ step: 1, people: { length: 2 } }])
+})
+
 test('a roll call keeps the answers of each round, and shows a member only their own', async () => {
   const core = shared.node
   const [anna, ben, carl] = await Promise.all([1, 2, 3].map(() => core.newPerson()))
@@ -138,6 +175,7 @@ test('a roll call keeps the answers of each round, and shows a member only their
   await operate(atAnna, { t: 'acknowledge', channel, seq, answer: 'help' })
   await operate(atOlga, { t: 'markSafe', channel, seq, person: carl.id })
   expect(await read(ben)).toEqual(['opened olga', 'skipped ben sound-blocked', 'sent ben browser'])
+  expect(await read(core.owner)).toContain('sent olga help browser')
   await atOlga.edit(channel, seq, 'Muster at gate 2')
   await operate(atOlga, { t: 'cancelAlarm', channel, seq })
   expect((await read(core.owner)).filter((line) => !/^(sent|skipped)/.test(line))).toEqual([

@@ -134,6 +134,7 @@ function resolveMentions(
   const groups = ids.filter((id) => directory.groups.has(id))
   return {
     ...(people.length > 0 && { people }),
+    ...(holders.length > 0 && { holders: [...new Set(holders)] }),
     ...(groups.length > 0 && { groups }),
     ...(isForChannel && { channel: true }),
     ...(named.length > 0 && { names: Object.fromEntries(named) }),

@@ -49,17 +49,37 @@ test('a cleared alarm rings a pager that connects later, also in a muted channel
   })
 })
 
-test('a pager shows no all-clear while the fault is still active', async () => {
+test('a pager shows no all-clear that has ended no fault', async () => {
   const { post, phone } = await setUp()
   const [welcome] = await phone.poll()
   const live = await phone.stream()
   await post('Boiler hot', { ack, occurrence: '2' })
   await post('Boiler normal', { allClear: true, occurrence: '1' })
+  await post('Freezer 3 not OK', { alarmKey: 'freezer', allClear: true })
   await post('Door open', { alarmKey: 'door', priority: 'urgent' })
   for (const log of [live, await phone.stream(welcome!.id)]) {
     await log.until('Door open')
-    expect(JSON.stringify(log.events)).not.toMatch(/All clear|Boiler normal/)
+    expect(JSON.stringify(log.events)).not.toMatch(/All clear|Boiler normal|Freezer/)
   }
+})
+
+test('the mention of a duty role rings its holder during quiet hours, unlike their own name', async () => {
+  const { node, anna, channel, phone } = await setUp()
+  const { api } = node.owner
+  const { id: role, handle } = await api.duty.create.mutate({
+    name: uniqueName('doctor'),
+    channel,
+    timeZone: 'UTC',
+  })
+  await node.sdk(anna).perform({ t: 'takeDuty', channel, role })
+  const [from, to] = [-1, 1].map((hours) =>
+    new Date(Date.now() + hours * 3_600_000).toISOString().slice(11, 16),
+  )
+  await anna.api.messages.setQuietHours.mutate({ quietHours: { from, to, timeZone: 'UTC' } })
+  const live = await phone.stream()
+  for (const name of [anna.name, handle]) await api.messages.post.mutate({ channel, text: `@${name} bed 4` })
+  await live.until(`@${handle} bed 4`)
+  expect(JSON.stringify(live.events)).not.toContain(`@${anna.name}`)
 })
 
 test('a reading does not ring again, and the button of an earlier reading counts', async () => {
@@ -118,7 +138,10 @@ test('a pager escalates, takes, hands back and clears an alarm', async () => {
 
   await phone.press(ring)
   const taken = await live.until(({ title }) => title?.startsWith('Taken by') === true)
-  expect(labels(taken)).toEqual(['Mark as cleared', 'Hand back'])
+  expect(taken.actions).toMatchObject([
+    { label: 'Mark as cleared', clear: false },
+    { label: 'Hand back', clear: false },
+  ])
   await phone.pressButton(taken, 'Hand back')
   expect(await nextAlarm(atBen, ({ handedBackBy }) => handedBackBy?.person === anna.id)).toMatchObject({
     state: 'ringing',
@@ -175,15 +198,19 @@ test('a manager whom a request for help escalates to has 1 notification of it', 
   await expect.poll(aboutHelp).toMatchObject([{ message: expect.stringContaining('escalation step 1') }])
 })
 
-test('a pager shelves a fault once, and says so', async () => {
+test('a pager shelves a fault once, but no urgent alarm and no call', async () => {
   const { anna, channel, post, phone } = await setUp()
   const live = await phone.stream()
-  await post('Boiler hot', { ack })
+  await post('Boiler hot', { ack, priority: 'high' })
   const ring = await live.until('Boiler hot')
   await phone.pressButton(ring, 'Shelve for 1 h')
   await live.until(({ title }) => title === 'Shelved')
   expect(await phone.pressButton(ring, 'Shelve for 1 h')).toMatchObject({ duplicate: true })
   expect((await anna.api.alarms.list.query({ channel })).alarms[0]?.actions).toEqual(['acknowledge'])
+  await post('Fire', { ack, alarmKey: 'fire', priority: 'urgent' })
+  await post('Call from bed 4', { ack, alarmKey: undefined, priority: 'high' })
+  for (const text of ['Fire', 'Call from bed 4'])
+    expect(labels(await live.until(text))).toEqual(['Acknowledge', 'Escalate now'])
 })
 
 test.each([
@@ -225,7 +252,12 @@ test('a person who was marked as safe is told, and can still ask for help', asyn
     )
   await node.sdk({ token }).perform({ t: 'markSafe', channel, seq, person: anna.id })
   const notice = await live.until(({ title }) => title?.startsWith('Seen safe by') === true)
-  expect(await row()).toMatchObject({ acknowledged: true, seenSafeBy: expect.stringMatching(/^boiler/) })
+  expect(await row()).toMatchObject({
+    received: false,
+    read: false,
+    acknowledged: true,
+    seenSafeBy: expect.stringMatching(/^boiler/),
+  })
   await phone.pressButton(notice, 'I need help')
   expect(await row()).toEqual(expect.not.objectContaining({ seenSafeBy: expect.anything() }))
   expect((await row())?.needsHelp).toBe(true)

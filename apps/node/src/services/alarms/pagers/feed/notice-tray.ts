@@ -72,8 +72,10 @@ export class NoticeTray {
       n < lastHint ? { ...item, message: item.message.replace(soundHint(say), '') } : item,
     )
     const excess = listed.length - Math.max(1, fittingCount(listed.toReversed(), listBytes))
-    if (items.size === 0) this.#writer.clear(`notice${slot}`)
-    else
-      this.#writer.show(`notice${slot}`, notificationOf(say, listed.slice(excess), 'ended', omitted + excess))
+    if (items.size === 0) return void this.#writer.clear(`notice${slot}`)
+    const notice = notificationOf(say, listed.slice(excess), 'ended', omitted + excess)
+    // The node replaces a notice before it answers a press, so the app would remove the replacement, which stops the sound.
+    const buttons = notice.buttons?.map((button) => ({ ...button, keeps: true as const }))
+    this.#writer.show(`notice${slot}`, buttons ? { ...notice, buttons } : notice)
   }
 }

@@ -27,7 +27,7 @@ export interface Notification {
   priority: 2 | 3 | 4 | 5
   /** The page that a tap opens. Without one, a tap opens the topic in the app, which stops a looping sound. */
   path?: string | undefined
-  /** `keeps`: the notification stays after a press, because its alarm still waits for an answer. */
+  /** `keeps`: the notification stays after a press, because its alarm still waits for an answer, or the node replaces it. */
   buttons?: { id: string; label: string; claim: string; keeps?: true }[]
 }
 

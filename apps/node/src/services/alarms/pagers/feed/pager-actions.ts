@@ -2,6 +2,7 @@
 
 import type { AlarmAction } from '@holdfast/api/contract/alarm-state'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { priorities } from '@holdfast/api/contract/names'
 import type { Clock } from '../../../../platform/clock.ts'
 import { type Alarm, faultKeyOf, isReopened, revisionOf, senderIdOf } from '../../../../state/alarms/alarm.ts'
 import { offeredActions } from '../../../../state/alarms/alarm-offers.ts'
@@ -35,7 +36,11 @@ export class PagerActions {
     const { forbidsShelving } = this.#o.directory.settings.get(`alarms.policy.${channelId}`)
     const wanted: AlarmAction[] = isReopened(alarm) && alarm.handedBack === null ? ['clear'] : []
     wanted.push('escalate')
-    if (!forbidsShelving && !isAlertSender(this.#o.directory, senderIdOf(alarm))) wanted.push('shelve')
+    // One tap beside Acknowledge must not mute a fire zone or a patient's calls for the whole channel.
+    const isCritical =
+      priorities[alarm.priority] === 'urgent' || alarm.alarmKey === null || alarm.fault?.event
+    if (!forbidsShelving && !isCritical && !isAlertSender(this.#o.directory, senderIdOf(alarm)))
+      wanted.push('shelve')
     return this.#offers(alarm, anyone, wanted)
   }
 

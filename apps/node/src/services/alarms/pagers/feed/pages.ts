@@ -14,6 +14,7 @@ import type { ChannelRecord, Directory } from '../../../../state/directory.ts'
 import type { EntriesEffect, PendingEffect } from '../../../../state/effects.ts'
 import { messageKey } from '../../../../state/keys.ts'
 import { type AccountPreferences, accountScope, preferenceSql } from '../../../../state/preferences.ts'
+import type { AlarmBoard } from '../../runtime/alarm-board.ts'
 import type { Say } from '../pager-languages.ts'
 import type { Pager } from '../pager-registry.ts'
 import { eventId } from './event-ids.ts'
@@ -40,14 +41,16 @@ export interface Page {
   forwarded?: { item: Item; alarmId: string | undefined }
 }
 
+const endsFault = ({ data }: Entry): boolean => data?.allClear === true && !data.noFault
+
 /** An all-clear that addresses someone, by a mention or in a direct conversation, rings like any such message. */
 export const pageOf = (entry: Entry, channel?: Pick<ChannelRecord, 'kind'>): Page => ({
   id: eventId(entry.writtenAt ?? entry.at, alarmId(entry)),
   entry,
   isAlarm: entry.data?.ack !== undefined,
   ...(entry.kind === 'text' &&
-    entry.data?.allClear &&
-    !entry.data.mentions &&
+    endsFault(entry) &&
+    !entry.data?.mentions &&
     channel?.kind !== 'direct' && { isAllClear: true }),
 })
 
@@ -81,7 +84,7 @@ const isPage = (entry: Entry, channel: ChannelRecord): boolean =>
       (channel.kind === 'direct' ||
         entry.priority === 'urgent' ||
         entry.data?.ack !== undefined ||
-        entry.data?.allClear === true ||
+        endsFault(entry) ||
         entry.data?.mentions !== undefined)
 
 type Targets = Pick<PageRules, 'isUrgent'>
@@ -118,10 +121,14 @@ function queuedEntries(queue: readonly PendingEffect[], directory: Directory): E
   })
 }
 
-export function queuedPages(queue: readonly PendingEffect[], directory: Directory, targets: Targets): Page[] {
+export function queuedPages(
+  queue: readonly PendingEffect[],
+  directory: Directory,
+  targets: Targets & Pick<PageRules, 'withOutcome'>,
+): Page[] {
   return queuedEntries(queue, directory).flatMap((entry) => {
     const channel = directory.channels.get(entry.channel) as ChannelRecord
-    const rated = withPriority(entry, channel, targets)
+    const rated = withPriority(targets.withOutcome(entry), channel, targets)
     return isPage(rated, channel) ? pageOf(rated, channel) : []
   })
 }
@@ -131,11 +138,23 @@ export class PageRules {
   readonly #directory: Directory
   readonly #preference: Database.Statement<[string, string], { value: string }>
   readonly #priority: Database.Statement<[number], { priority: number }>
+  readonly #liveAlarms: Pick<AlarmBoard, 'overlay'>
 
-  constructor({ directory, db }: { directory: Directory; db: Database.Database }) {
+  constructor({
+    directory,
+    db,
+    liveAlarms,
+  }: { directory: Directory; db: Database.Database; liveAlarms: Pick<AlarmBoard, 'overlay'> }) {
+    this.#liveAlarms = liveAlarms
     this.#directory = directory
     this.#preference = db.prepare(preferenceSql)
     this.#priority = db.prepare('SELECT priority FROM message WHERE key = ?')
+  }
+
+  /** The core has not yet said whether a queued all-clear ends a fault, so the site's own alarms decide. */
+  withOutcome(entry: Entry): Entry {
+    const outcome = entry.data?.allClear && this.#liveAlarms.overlay.allClearData(entry)
+    return outcome ? { ...entry, data: { ...entry.data, ...outcome } } : entry
   }
 
   isUrgent(channelNo: number, seq: number): boolean {
@@ -160,7 +179,7 @@ export class PageRules {
     if (isAllClear) return true
     const groups = entry.data?.mentions?.groups && this.#directory.groupIdsOf(personId)
     const isMentioned = addsMention(entry, { id: personId, groups })
-    if (!isMentioned && !entry.data?.allClear && channel.kind !== 'direct') return false
+    if (!isMentioned && !endsFault(entry) && channel.kind !== 'direct') return false
     const recipient = {
       personId,
       isMentioned,

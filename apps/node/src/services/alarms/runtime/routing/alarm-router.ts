@@ -13,8 +13,7 @@ import type { Presence } from '../../../devices/presence/presence.ts'
 import type { Roster } from '../../duty/roster.ts'
 import type { AlarmAges } from '../alarm-ages.ts'
 import { outageAfterMs } from '../unstored/spool-list.ts'
-import { receiptKey } from './deliveries.ts'
-import { hasBeenHeard, remainingRingMs } from './hearing.ts'
+import { hasBeenHeard, receiptKey, remainingRingMs } from './hearing.ts'
 
 /** A holder whose Wi-Fi drops for a moment must not wake the whole channel. The wait counts from the disconnection, or else from the alarm. */
 const reconnectMs = 30_000

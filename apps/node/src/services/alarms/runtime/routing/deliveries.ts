@@ -5,24 +5,16 @@
  * 2. The next tick asks that connection to confirm everything written so far, so a fan-out is not slowed down.
  * 3. The confirmation becomes a receipt, for the router and the timeline.
  */
-import { hash } from 'node:crypto'
 import type { RungDevice } from '@holdfast/api/contract/alarm-timeline'
 import type { Clock } from '../../../../platform/clock.ts'
-import { type Alarm, revisionId } from '../../../../state/alarms/alarm.ts'
 import { ringsOnce } from '../../../../state/alarms/alarm-states.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { coreSupports } from '../../../../state/feature-gates.ts'
 import type { Receipts } from '../../../devices/presence/receipts.ts'
-import type { TimelineRecorder } from '../../timeline/recorder.ts'
 import type { BoardAlarm } from '../board-alarm.ts'
+import { receiptKey } from './hearing.ts'
 
 const sweepEveryMs = 180_000
-
-const keys = new WeakMap<Alarm, string>()
-
-/** Names 1 revision. It is a hash, because edge nodes also get the receipts of channels that they do not replicate. */
-export const receiptKey = (alarm: Alarm): string =>
-  keys.getOrInsertComputed(alarm, () => hash('sha256', revisionId(alarm), 'base64url').slice(0, 16))
 
 /** A connection to a device. */
 export interface Confirmer {
@@ -48,7 +40,7 @@ interface DeliveriesOptions {
   clock: Pick<Clock, 'monotonic'>
   presence: { receipts: Receipts }
   liveAlarms: { get(id: string): BoardAlarm | undefined }
-  timeline: Pick<TimelineRecorder, 'delivered'>
+  timeline: { delivered(alarmId: string, personNo: number, device: RungDevice): void }
 }
 
 export class Deliveries {

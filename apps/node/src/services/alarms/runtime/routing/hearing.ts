@@ -1,4 +1,5 @@
 /** Ends the ring of a cleared alarm once a device has confirmed it. Each node times the ring for its own devices. */
+import { hash } from 'node:crypto'
 import type { Clock } from '../../../../platform/clock.ts'
 import { type Alarm, revisionId } from '../../../../state/alarms/alarm.ts'
 import type { AlarmAges } from '../alarm-ages.ts'
@@ -11,6 +12,12 @@ const ringMs = {
 } as const
 /** A receipt from another node takes up to 3 s. */
 const lateAfterMs = 5000
+
+const keys = new WeakMap<Alarm, string>()
+
+/** Names 1 revision in a receipt. It is a hash, because edge nodes also get the receipts of channels that they do not replicate. */
+export const receiptKey = (alarm: Alarm): string =>
+  keys.getOrInsertComputed(alarm, () => hash('sha256', revisionId(alarm), 'base64url').slice(0, 16))
 
 export const hearingTimer = (alarm: Pick<Alarm, 'id' | 'revision'>): string => `${revisionId(alarm)} heard`
 
