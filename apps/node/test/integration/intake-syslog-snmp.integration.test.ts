@@ -165,7 +165,10 @@ test('Network UPS Tools reports lost communication and a whole power cut', async
   }
 
   const ups = await startUpsTools({ address, port: syslogPort })
-  await eventually('both hosts have lost the UPS', async () => ups.logged(/ lost$/) === 2)
+  await eventually('both hosts have lost the UPS', async () => {
+    const { entries } = await api.messages.page.query({ channel: power, after: 0 })
+    return entries.filter(({ body }) => body.endsWith(' lost')).length === 2
+  })
   await active('ringing high desk communication', 'ringing high nas communication')
   await acknowledgeAll()
   await active('taken high desk communication', 'taken high nas communication')

@@ -68,6 +68,9 @@ export const upsMib = {
     trap(`${ups}.2.2`, { [`${ups}.1.7.3.0`]: result, [`${ups}.1.7.6.0`]: 900 }),
 }
 
+/** Origin: RFC 3418. */
+export const refusedRequest: Input = trap('1.3.6.1.6.3.1.1.5.5', {})
+
 /** Origin: RFC 2863. */
 export const link = (state: 'down' | 'up', index: number): Input =>
   trap(`1.3.6.1.6.3.1.1.5.${state === 'down' ? 3 : 4}`, {
@@ -157,6 +160,18 @@ export const zabbix = {
       ],
       'text/html',
     ),
+  service: (event: string): Input =>
+    mail('Service "Cold chain"', [
+      `${event} at 19:10:00 on 2027.01.02`,
+      'Severity: High',
+      'Original problem ID: 501',
+    ]),
+  /** Origin: Zabbix's escalator. */
+  cancelled: (reason: string): Input =>
+    mail('Problem: Too warm', [
+      ...[`NOTE: Escalation ${reason}`, 'Last message sent:', 'Problem started at 19:10:00 on 2027.01.02'],
+      ...['Host: freezer', 'Severity: High', 'Original problem ID: 41'],
+    ]),
   updated: mail('Updated problem in 2m 0s: Too warm', [
     ...['Ana Berg (ana) acknowledged problem at 2027.01.02 19:12:00.', '', ''],
     'Current problem status is PROBLEM, age is 2m 0s, acknowledged: Yes.',
@@ -192,5 +207,8 @@ export const grafana = (state: string): Input =>
   webhook({ state, ruleId: 7, ruleName: 'Hot', evalMatches: [] }, 'ack=10m')
 
 /** Origin: Uptime Kuma's webhook. */
-export const kuma = (status: number): Input =>
-  webhook({ heartbeat: { status }, monitor: { id: 7, name: 'Gate' }, msg: '[Gate] timeout' }, 'ack=10m')
+export const kuma = (status: number, important = false): Input =>
+  webhook(
+    { heartbeat: { status, important }, monitor: { id: 7, name: 'Gate' }, msg: '[Gate] timeout' },
+    'ack=10m',
+  )

@@ -157,6 +157,8 @@ export interface PresetRule extends SourceRule {
   always?: true
   /** The report marks the beginning of a fault, so it is never a repeat. */
   begins?: true
+  /** The rank of the state that the report names, which counts as the sender's own severity. A higher number is worse. */
+  level?: number
 }
 
 export interface Preset {

@@ -206,7 +206,7 @@ export function spooledOf(
   }
   const { key, alarmKey } = faultKeys({ ...place, name, topic: scope ?? place.topic })
   const isEvent = name === undefined && decision.fault.ringAgainMs === undefined
-  const isClear = action === 'clear'
+  const isClear = action === 'clear' || decision.endsGroup === true
   // An all-clear without a name would end every event of its device, unless a topic limits it.
   const hasKey = isClear ? name !== undefined || topic !== undefined : !(request && isEvent)
   const priority: Priority = isClear && isAlarmSource && !request ? 'normal' : decision.priority

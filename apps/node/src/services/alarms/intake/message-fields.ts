@@ -114,8 +114,7 @@ export function alarmFields(
   const delayMs = remainingDelayMs(alarm, occasion.later, context.clock.now())
   const unstored = { id: alarmId({ from: alarm.programId, id: listedId(alarm, channel.id) }), revision: null }
   const isOver =
-    occasion.later.some((each) => each.kind === 'all-clear' && isSameKey(each.key, alarm.key)) &&
-    alarmAges.has(hearingTimer(unstored))
+    occasion.later.some((each) => isAllClearOf(each, alarm)) && alarmAges.has(hearingTimer(unstored))
   const fault = {
     ...options,
     ...(delayMs !== undefined && { delayMs }),
@@ -157,6 +156,17 @@ function remainingDelayMs(
   if (allClear !== undefined) return allClear.at - at < delayMs ? delayMs : undefined
   const remainingMs = delayMs - 1000 * Math.floor(Math.max(0, now - at) / 1000)
   return remainingMs >= 1000 ? remainingMs : undefined
+}
+
+/** The all-clear of a group may come from another monitor, so it must name every member. */
+function isAllClearOf({ kind, key, terms }: SpooledAlarm, alarm: SpooledAlarm): boolean {
+  const resolved = terms.fault.resolved && new Map(terms.fault.resolved)
+  const { members = [] } = alarm.terms.fault
+  return (
+    kind === 'all-clear' &&
+    isSameKey(key, alarm.key) &&
+    members.every(([name]) => resolved?.has(name) ?? true)
+  )
 }
 
 /** A device names no occurrence, but programs that read its messages expect one. It stands for the message that opened the alarm. */

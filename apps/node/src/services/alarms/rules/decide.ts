@@ -24,6 +24,7 @@ import {
   severities,
 } from '@holdfast/api/contract/source-rules'
 import type { SourceRecord } from '../../../state/sources.ts'
+import { decideGroup } from './groups.ts'
 import { type FaultKey, Matcher } from './match.ts'
 import { presets } from './presets/presets.ts'
 import type { Report } from './report.ts'
@@ -47,6 +48,8 @@ export interface Decision extends Pick<InputOutcome, 'rule' | 'priority' | 'chan
   fault: Omit<FaultData, 'event' | 'isOver' | 'content'>
   /** The source or this report is set up to ring, so people expect its all-clears. */
   isAlarmSource: boolean
+  /** No alert of its group rings, so it is also an all-clear if the group's fault is active. */
+  endsGroup?: true
 }
 
 interface Listed {
@@ -75,7 +78,10 @@ const presetRulesOf = (source: Source): Listed[] =>
 export const canRing = (source: Source): boolean =>
   source.alarmRule !== null || source.presets.length > 0 || source.rules.some((rule) => rule.do === 'ring')
 
-export function decide(source: Source, report: Report, known: Knowledge = noKnowledge): Decision {
+export const decide = (source: Source, report: Report, known: Knowledge = noKnowledge): Decision =>
+  decideGroup(report, (part) => decideOne(source, part, known))
+
+function decideOne(source: Source, report: Report, known: Knowledge): Decision {
   const matcher = new Matcher(report)
   const firstOf = (rules: readonly Listed[]) => rules.find(({ rule }) => matcher.matches(rule))
   const format = firstOf(formatRules)
@@ -128,7 +134,7 @@ export function decide(source: Source, report: Report, known: Knowledge = noKnow
       report.ack ??
       source.alarmRule?.ack ?? { withinMs: defaultDeadlineMs, from: 'any' },
     fault: {
-      severity: report.level ?? severities.indexOf(report.severity ?? report.priority),
+      severity: chosen?.rule.level ?? report.level ?? severities.indexOf(report.severity ?? report.priority),
       ...((repeats || readings) && { ringAgainMs }),
       ...(readings && { readings }),
       ...(own?.readings && !specified?.readings && { wording: wordingHashOf(matcher.body) }),

@@ -23,6 +23,12 @@ const collectLimits = {
   replyBytes: 700_000,
 } as const
 
+const graded = {
+  priority: z.enum(priorities),
+  severity: z.enum(severities).optional(),
+  fields: z.record(z.string(), z.string()).optional(),
+}
+
 const loggedInput: z.ZodType<LoggedInput> = z.object({
   id: z.string(),
   at: z.number(),
@@ -32,9 +38,8 @@ const loggedInput: z.ZodType<LoggedInput> = z.object({
     text: z.string().max(sourceRuleLimits.inputTextLength + 1),
     envelopeLength: z.int().min(0).optional(),
     isUnreadable: z.literal(true).optional(),
-    priority: z.enum(priorities),
-    severity: z.enum(severities).optional(),
-    fields: z.record(z.string(), z.string()).optional(),
+    ...graded,
+    parts: z.array(z.object({ ...graded, members: z.array(z.string()) })).optional(),
     key: z.string().optional(),
     isClear: z.boolean().optional(),
     ack: ackRequestSchema.optional(),

@@ -4,10 +4,13 @@ import type { InputOutcome } from '@holdfast/api/contract/equipment'
 import { type InputProtocol, sourceRuleLimits } from '@holdfast/api/contract/source-rules'
 import { LRUCache } from 'lru-cache'
 import { newId } from '../../../platform/random.ts'
-import { fieldLimits, type Report } from './report.ts'
+import { fieldLimits, type Report, type ReportFields } from './report.ts'
 
 /** Of all sources together. The source that has been silent longest is forgotten first. */
 const maxInputs = 20_000
+
+/** A preview decides a larger group only by the fields that its alerts share. */
+const maxParts = 10
 
 export interface LoggedInput {
   id: string
@@ -43,15 +46,22 @@ export class InputLog {
 const cut = (text: string, length: number): string =>
   Buffer.from(text.slice(0, length)).toString() + (text.length > length ? '…' : '')
 
-function shortened({ text, fields = {}, key, ...report }: Report): Report {
-  const { priority, severity, isClear, ack, envelopeLength, isUnreadable } = report
+function shortenedFields(fields: ReportFields = {}): ReportFields {
   const { count, nameLength, valueLength } = fieldLimits
   const entries = Object.entries(fields).slice(0, count)
+  return Object.fromEntries(entries.map(([name, value]) => [cut(name, nameLength), cut(value, valueLength)]))
+}
+
+function shortened({ text, fields, key, parts = [], ...report }: Report): Report {
+  const { priority, severity, isClear, ack, envelopeLength, isUnreadable } = report
+  const { valueLength } = fieldLimits
   return {
     ...{ priority, severity, isClear, ack, envelopeLength, isUnreadable, key: key && cut(key, valueLength) },
     text: cut(text, sourceRuleLimits.inputTextLength),
-    fields: Object.fromEntries(
-      entries.map(([name, value]) => [cut(name, nameLength), cut(value, valueLength)]),
-    ),
+    fields: shortenedFields(fields),
+    ...(parts.length > 1 &&
+      parts.length <= maxParts && {
+        parts: parts.map((part) => ({ ...part, members: [], fields: shortenedFields(part.fields) })),
+      }),
   }
 }

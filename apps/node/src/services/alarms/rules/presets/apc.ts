@@ -2,6 +2,7 @@
 import type { Priority } from '@holdfast/api/contract/names'
 import type { Preset, PresetRule } from '@holdfast/api/contract/source-rules'
 import { having } from './condition.ts'
+import { refusedRequest } from './snmp.ts'
 
 const apcOid = '1.3.6.1.4.1.318'
 /** mtrapargsInteger. */
@@ -93,5 +94,5 @@ export const apc: Preset = {
   name: 'apc',
   title: 'APC (PowerNet traps and apcupsd)',
   protocols: ['snmp', 'syslog'],
-  rules: [...trapRules, ...apcupsdRules],
+  rules: [...trapRules, ...apcupsdRules, refusedRequest],
 }

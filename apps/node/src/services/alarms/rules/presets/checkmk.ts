@@ -1,6 +1,6 @@
 /** Checkmk's notification plug-ins `mail`, `asciimail` and `slack`. A periodic notification has a new time and output. */
 import type { Preset, PresetRule } from '@holdfast/api/contract/source-rules'
-import { type FieldValues, having } from './condition.ts'
+import { type FieldValues, having, reported } from './condition.ts'
 
 interface CheckedObject {
   type: 'Service' | 'Host'
@@ -21,50 +21,85 @@ const objects: CheckedObject[] = [
   { type: 'Host', fields: { Host: [] }, key: 'checkmk {Host}', states: ['UP', 'UNREACHABLE', 'DOWN'] },
 ]
 
-/** The conditions for each kind of notification, in 1 format. */
-type Conditions = Record<'worst' | 'problem' | 'recovery' | 'flaps' | 'settles' | 'notice', FieldValues>
+/**
+ * The conditions for each kind of notification that names a bad state, in 1 format. `begins` includes the end of a downtime and of
+ * flapping, during which Checkmk withholds problems and recoveries.
+ */
+type Problems = Record<'begins' | 'continues' | 'acknowledged' | 'downtimeStarts', FieldValues>
+
+interface Format {
+  /** @param bad the index in `states` */
+  problems(object: CheckedObject, bad: number): Problems
+  flaps(object: CheckedObject): FieldValues
+  recovery(object: CheckedObject): FieldValues
+}
 
 /** The line `Event` has the first 4 letters of the states, as in "OK -> CRIT" and "Acknowledged (CRIT)". An unknown previous state is "?". */
-function mailConditions({ states }: CheckedObject): Conditions {
-  const short = states.map((state) => state.slice(0, 4))
-  const changeTo = (targets: string[]) => ({
-    Event: [...short, '?'].flatMap((from) => targets.map((to) => `${from} -> ${to}`)),
-  })
-  const inAnyState = (...events: string[]) => ({
-    Event: events.flatMap((event) => short.map((state) => `${event} (${state})`)),
-  })
-  return {
-    worst: changeTo(short.slice(-1)),
-    problem: changeTo(short.slice(1, -1)),
-    recovery: changeTo(short.slice(0, 1)),
-    flaps: { Event: 'Started Flapping' },
-    settles: inAnyState('Stopped Flapping', 'Disabled Flapping'),
-    notice: inAnyState('Acknowledged', 'Downtime Start', 'Downtime End', 'Downtime Cancelled'),
-  }
+const short = (state: string): string => state.slice(0, 4)
+const changes = (from: string[], to = ''): string[] => from.map((each) => `${short(each)} -> ${short(to)}`)
+const notices = (events: string[], state = ''): string[] => events.map((each) => `${each} (${short(state)})`)
+const resumingEvents = [
+  ...['Downtime End', 'Downtime Cancelled', 'Stopped Flapping', 'Disabled Flapping'],
+  'Custom Notification',
+]
+
+const mail: Format = {
+  problems: ({ states }, bad) => ({
+    begins: {
+      Event: [
+        ...changes(['?', ...states.slice(0, bad)], states[bad]),
+        ...notices(resumingEvents, states[bad]),
+      ],
+    },
+    continues: { Event: changes(states.slice(bad), states[bad]) },
+    acknowledged: { Event: notices(['Acknowledged'], states[bad]) },
+    downtimeStarts: { Event: notices(['Downtime Start'], states[bad]) },
+  }),
+  flaps: () => ({ Event: 'Started Flapping' }),
+  recovery: ({ states }) => ({
+    Event: [
+      ...changes(['?', ...states], states[0]),
+      ...notices([...resumingEvents, 'Acknowledged', 'Downtime Start'], states[0]),
+    ],
+  }),
 }
 
-function slackConditions({ type, states }: CheckedObject): Conditions {
-  const titled = (...kinds: string[]) => ({ title: kinds.map((kind) => `${type} ${kind} notification`) })
-  return {
-    worst: { ...titled('PROBLEM'), State: states.slice(-1) },
-    problem: titled('PROBLEM'),
-    recovery: titled('RECOVERY'),
-    flaps: titled('FLAPPINGSTART'),
-    settles: titled('FLAPPINGSTOP', 'FLAPPINGDISABLED'),
-    notice: titled('ACKNOWLEDGEMENT', 'DOWNTIMESTART', 'DOWNTIMEEND', 'DOWNTIMECANCELLED'),
-  }
+const titled = ({ type, states }: CheckedObject, state: number, ...kinds: string[]): FieldValues => ({
+  title: kinds.map((kind) => `${type} ${kind} notification`),
+  State: states.slice(state, state + 1),
+})
+const resumingKinds = ['DOWNTIMEEND', 'DOWNTIMECANCELLED', 'FLAPPINGSTOP', 'FLAPPINGDISABLED', 'CUSTOM']
+
+/** It does not name the previous state. */
+const slack: Format = {
+  problems: (object, bad) => ({
+    begins: titled(object, bad, 'FLAPPINGSTART', ...resumingKinds),
+    continues: titled(object, bad, 'PROBLEM'),
+    acknowledged: titled(object, bad, 'ACKNOWLEDGEMENT'),
+    downtimeStarts: titled(object, bad, 'DOWNTIMESTART'),
+  }),
+  flaps: (object) => titled(object, 0, 'FLAPPINGSTART'),
+  recovery: (object) => titled(object, 0, 'RECOVERY', 'ACKNOWLEDGEMENT', 'DOWNTIMESTART', ...resumingKinds),
 }
 
-function rulesOf({ fields, key }: CheckedObject, conditions: Conditions): PresetRule[] {
-  const of = (kind: keyof Conditions) => having({ ...conditions[kind], ...fields })
+function rulesOf(object: CheckedObject, format: Format): PresetRule[] {
+  const { fields, key, states } = object
+  const of = (conditions: FieldValues) => having({ ...conditions, ...fields })
+  const problemRules = (bad: number): PresetRule[] => {
+    const { begins, continues, acknowledged, downtimeStarts } = format.problems(object, bad)
+    const fault = { key, priority: bad === states.length - 1 ? 'urgent' : 'high', level: bad } as const
+    return [
+      { when: of(begins), ...reported.asBeginning, ...fault },
+      { when: of(continues), ...reported.asRepeat, ...fault },
+      { when: of(acknowledged), ...reported.inPassing, ...fault },
+      // A flexible downtime starts with the problem that it expects.
+      { when: of(downtimeStarts), do: 'post' },
+    ]
+  }
   return [
-    { when: of('worst'), do: 'ring', key, priority: 'urgent', readings: true },
-    { when: of('problem'), do: 'ring', key, priority: 'high', readings: true },
-    { when: of('recovery'), do: 'clear', key },
-    // Checkmk reports no problems while an object flaps.
-    { when: of('flaps'), do: 'ring', key: `${key} flapping`, priority: 'high' },
-    { when: of('settles'), do: 'clear', key: `${key} flapping` },
-    { when: of('notice'), do: 'post' },
+    ...[...states.keys()].slice(1).flatMap(problemRules),
+    { when: of(format.flaps(object)), ...reported.asBeginning, key, priority: 'high' },
+    { when: of(format.recovery(object)), do: 'clear', key },
   ]
 }
 
@@ -75,8 +110,6 @@ export const checkmk: Preset = {
   rules: [
     // The fields of a bulk mail describe only its first notification.
     { when: having({ Event: [] }, 'notifications for'), do: 'ring', priority: 'high' },
-    ...[mailConditions, slackConditions].flatMap((conditionsOf) =>
-      objects.flatMap((object) => rulesOf(object, conditionsOf(object))),
-    ),
+    ...[mail, slack].flatMap((format) => objects.flatMap((object) => rulesOf(object, format))),
   ],
 }

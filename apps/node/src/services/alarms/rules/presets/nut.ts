@@ -3,7 +3,7 @@
  * information, so every rule that rings has a priority. intake/syslog-format.ts supplies the fields.
  */
 import type { Preset, PresetRule } from '@holdfast/api/contract/source-rules'
-import { having } from './condition.ts'
+import { having, reported } from './condition.ts'
 
 const aboutUps = (fault: string, ...phrases: string[]): Pick<PresetRule, 'when' | 'key'> => ({
   when: having({ ups: [] }, ...phrases),
@@ -14,12 +14,7 @@ const aboutHost = (phrase: string): Pick<PresetRule, 'when'> => ({
 })
 
 /** upsmon logs a failure at every poll, and "is unavailable" every 5 minutes. */
-const communicationFailures = [
-  ['Communications with UPS', 'lost'],
-  ['Poll UPS', 'failed'],
-  ['connect failed'],
-  ['is unavailable'],
-]
+const communicationFailures = [['Poll UPS', 'failed'], ['connect failed'], ['is unavailable']]
 
 export const nut: Preset = {
   name: 'nut',
@@ -31,12 +26,17 @@ export const nut: Preset = {
     { ...aboutUps('power', 'battery is low'), do: 'ring', priority: 'urgent' },
     { ...aboutUps('power', 'forced shutdown in progress'), do: 'ring', priority: 'urgent' },
     { ...aboutUps('power', 'on line power'), do: 'clear' },
+    // upsmon logs no recovery after its own restart.
+    {
+      ...aboutUps('communication', 'Communications with UPS', 'lost'),
+      ...reported.asBeginning,
+      priority: 'high',
+    },
     ...communicationFailures.map(
       (phrases): PresetRule => ({
         ...aboutUps('communication', ...phrases),
-        do: 'ring',
+        ...reported.asRepeat,
         priority: 'high',
-        readings: true,
       }),
     ),
     { ...aboutUps('communication', 'Communications with UPS', 'established'), do: 'clear' },

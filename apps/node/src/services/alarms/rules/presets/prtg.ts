@@ -1,35 +1,47 @@
 /** PRTG's HTTP action with the placeholders %sensorid and %status, and its mail with the default subject. Both are in English. */
 import type { Preset, PresetRule } from '@holdfast/api/contract/source-rules'
-import { having } from './condition.ts'
+import { having, reported } from './condition.ts'
 
+/** The worst comes first. */
 const faults = ['Down', 'Down (Partial)', 'Warning', 'Unusual']
+const acknowledged = 'Down (Acknowledged)'
+const otherStates = ['Up', 'Paused', 'Unknown', acknowledged]
 
 /** A trigger reports the end of its state as "Down ended (now: Up)". */
 const endedIn = (state: string): string[] =>
-  faults.filter((fault) => fault !== state).map((fault) => `${fault} ended (now: ${state})`)
+  [...faults, acknowledged].filter((each) => each !== state).map((each) => `${each} ended (now: ${state})`)
 
-const inState = (...states: string[]): PresetRule['when'] =>
-  having({ sensorid: [], status: states.flatMap((state) => [state, ...endedIn(state)]) })
+/** A trigger reports the start of its state once, as "Down" or "Down (before: Warning)". It reports no recovery during a pause. */
+const began = (state: string, before = [...faults, ...otherStates]): string[] => [
+  state,
+  ...before.filter((each) => each !== state).map((each) => `${state} (before: ${each})`),
+]
 
-const escalated = (state: string): PresetRule['when'] =>
-  having({ sensorid: [], status: [`${state} ESCALATION`, `${state} ESCALATION REPEAT`] })
+const withStatus = (status: string[]): PresetRule['when'] => having({ sensorid: [], status })
 
 const key = 'prtg {sensorid}'
 
 const formRules: PresetRule[] = [
-  { when: inState('Down'), do: 'ring', key, priority: 'urgent', readings: true },
-  { when: escalated('Down'), do: 'ring', key, priority: 'urgent', readings: true },
+  ...faults.flatMap((state, index): PresetRule[] => {
+    const priority = state === 'Down' ? 'urgent' : 'high'
+    const beginnings = began(state, [...faults.slice(index), ...otherStates])
+    const improvements = began(state, faults.slice(0, index)).slice(1)
+    const repeats = [`${state} ESCALATION`, `${state} ESCALATION REPEAT`, ...endedIn(state), ...improvements]
+    return [
+      { when: withStatus(beginnings), ...reported.asBeginning, key, priority },
+      { when: withStatus(repeats), ...reported.asRepeat, key, priority },
+    ]
+  }),
+  { when: withStatus([...began('Up'), ...endedIn('Up')]), do: 'clear', key },
   {
-    when: inState('Down (Partial)', 'Warning', 'Unusual'),
-    do: 'ring',
+    when: withStatus([acknowledged, ...endedIn(acknowledged)]),
+    ...reported.inPassing,
     key,
-    priority: 'high',
-    readings: true,
+    priority: 'urgent',
   },
-  { when: escalated('Warning'), do: 'ring', key, priority: 'high', readings: true },
-  { when: inState('Up'), do: 'clear', key },
-  { when: inState('Down (Acknowledged)', 'Paused'), do: 'post' },
-  { when: having({ sensorid: [], status: [] }), do: 'ring', key, priority: 'high' },
+  // A schedule or a dependency can pause a sensor whose fault is still there.
+  { when: withStatus([...began('Paused'), ...endedIn('Paused')]), do: 'post' },
+  { when: withStatus([]), do: 'ring', key, priority: 'high' },
 ]
 
 /**
@@ -43,9 +55,10 @@ const mailed = (status: string): Pick<PresetRule, 'when' | 'key'> => ({
 
 const mailRules: PresetRule[] = [
   { when: having({ subject: [] }, 'Summarized Notifications'), do: 'ring', priority: 'high' },
-  { ...mailed('Down ended (now: Up)'), do: 'clear' },
-  { ...mailed('Warning ended (now: Up)'), do: 'clear' },
-  { when: mailed('Down (Acknowledged)').when, do: 'post' },
+  ...['Down', 'Down (Partial)', acknowledged, 'Warning'].map(
+    (state): PresetRule => ({ ...mailed(`${state} ended (now: Up)`), do: 'clear' }),
+  ),
+  { when: mailed(acknowledged).when, do: 'post' },
   { when: mailed('ended (now: Paused)').when, do: 'post' },
   ...['Warning ended (now: Down)', 'Down ESCALATION REPEAT', 'Down ESCALATION', 'Down'].map(
     (status): PresetRule => ({ ...mailed(status), do: 'ring', priority: 'urgent' }),

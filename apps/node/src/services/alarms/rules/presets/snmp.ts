@@ -1,6 +1,9 @@
 /** The standard traps. intake/snmp-text.ts supplies the fields. */
-import type { Preset } from '@holdfast/api/contract/source-rules'
-import { having } from './condition.ts'
+import type { Preset, PresetRule } from '@holdfast/api/contract/source-rules'
+import { having, reported } from './condition.ts'
+
+/** SNMPv2-MIB (RFC 3418): the agent has refused a request, as it does at every network scan. */
+export const refusedRequest: PresetRule = { when: having({ trap: 'authentication failure' }), do: 'post' }
 
 /** IF-MIB (RFC 2863). */
 export const linkTraps: Preset = {
@@ -10,6 +13,7 @@ export const linkTraps: Preset = {
   rules: [
     { when: having({ trap: 'link down' }), do: 'ring', key: 'link {interface}', always: true },
     { when: having({ trap: 'link up' }), do: 'clear', key: 'link {interface}', always: true },
+    refusedRequest,
   ],
 }
 
@@ -20,13 +24,7 @@ export const upsMib: Preset = {
   protocols: ['snmp'],
   rules: [
     { when: having({ trap: 'UPS alarm cleared' }), do: 'clear', key: 'ups {upsAlarm}', always: true },
-    {
-      when: having({ upsAlarm: 'on battery' }),
-      do: 'ring',
-      key: 'ups {upsAlarm}',
-      readings: true,
-      always: true,
-    },
+    { when: having({ trap: 'UPS on battery' }), ...reported.asRepeat, key: 'ups {upsAlarm}', always: true },
     { when: having({ upsAlarm: 'test in progress' }), do: 'post' },
     { when: having({ trap: 'UPS alarm' }), do: 'ring', key: 'ups {upsAlarm}', always: true },
     {
@@ -35,5 +33,6 @@ export const upsMib: Preset = {
       always: true,
     },
     { when: having({ trap: 'UPS test completed' }), do: 'ring' },
+    refusedRequest,
   ],
 }
