@@ -75,6 +75,8 @@ const programs = [
     package: 'prometheus-alertmanager',
     runners: ['integration', 'drill'],
   },
+  // Unlike the package icinga2, it has no service.
+  { program: 'icinga2', package: 'icinga2-bin', runners: ['integration'] },
   // Puts an authority among those that Chromium trusts.
   { program: 'certutil', package: 'libnss3-tools', runners: ['e2e'] },
   { program: '/usr/bin/python3', package: 'python3', runners: ['quick', 'unit', 'integration'] },

@@ -34,18 +34,26 @@ async function webhook(name: string) {
 }
 
 /** @returns the URL of its API */
-async function startAlertmanager(urls: { webhook: string; slack: string; alarm: string }): Promise<string> {
+async function startAlertmanager(
+  urls: { webhooks: string[]; slack?: string },
+  groupBy = 'alertname',
+): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-alertmanager-'))
   const [caFile, configFile] = [join(folder, 'ca.pem'), join(folder, 'alertmanager.yml')]
   const common = { send_resolved: true, http_config: { tls_config: { ca_file: caFile } } }
   const receiver = {
     name: 'holdfast',
-    webhook_configs: [urls.webhook, urls.alarm].map((url) => ({ url, ...common })),
-    slack_configs: [{ api_url: urls.slack, ...common }],
+    webhook_configs: urls.webhooks.map((url) => ({ url, ...common })),
+    slack_configs: urls.slack ? [{ api_url: urls.slack, ...common }] : [],
   }
-  const route = { receiver: 'holdfast', group_by: ['alertname'], group_wait: '0s', group_interval: '1s' }
+  const route = { receiver: 'holdfast', group_by: [groupBy], group_wait: '0s', group_interval: '1s' }
+  const inhibition = {
+    source_matchers: ['severity=critical'],
+    target_matchers: ['severity=warning'],
+    equal: [groupBy],
+  }
   writeFileSync(caFile, shared.node.ca)
-  writeFileSync(configFile, JSON.stringify({ route, receivers: [receiver] }))
+  writeFileSync(configFile, JSON.stringify({ route, receivers: [receiver], inhibit_rules: [inhibition] }))
   const address = `127.0.0.1:${await freePort()}`
   const flags = [
     ...[`--config.file=${configFile}`, `--storage.path=${folder}`, '--cluster.listen-address='],
@@ -66,9 +74,8 @@ async function startAlertmanager(urls: { webhook: string; slack: string; alarm: 
 test('a group fires and resolves, through the webhook, the Slack receiver and a webhook with ack', async () => {
   const [native, slack, alarm] = [await webhook('native'), await webhook('slack'), await webhook('alarm')]
   const url = await startAlertmanager({
-    webhook: native.url,
+    webhooks: [native.url, `${alarm.url}?ack=10m`],
     slack: slack.url,
-    alarm: `${alarm.url}?ack=10m`,
   })
   const send = async (times: object) => {
     const alerts = ['3', '4'].map((pump) => ({
@@ -115,8 +122,8 @@ test('a group fires and resolves, through the webhook, the Slack receiver and a 
 })
 
 test('the alarm of a group shows every firing alert, also in a large group', async () => {
-  const [other, alarm] = [await webhook('other'), await webhook('group')]
-  const url = await startAlertmanager({ webhook: other.url, slack: other.url, alarm: `${alarm.url}?ack=10m` })
+  const alarm = await webhook('group')
+  const url = await startAlertmanager({ webhooks: [`${alarm.url}?ack=10m`] })
   const send = (pumps: string[], times = {}) => {
     const alerts = pumps.map((pump) => ({
       labels: { alertname: 'Stopped', site: 'north', pump },
@@ -146,6 +153,82 @@ test('the alarm of a group shows every firing alert, also in a large group', asy
     limit: 3,
   })
   expect(new Set(entries.map(({ data }) => data?.occurrence)).size).toBe(3)
+})
+
+test('a group follows inhibition and silences, and its quiet alerts hold no alarm', {
+  tags: 'full',
+}, async () => {
+  const { api } = shared.node.owner
+  const { url: hook, channel, source, message } = await webhook('muting')
+  await api.equipment.setRules.mutate({ source, presets: ['alertmanager'] })
+  const url = await startAlertmanager({ webhooks: [hook] }, 'site')
+  const call = async (path: string, method: string, body?: object) => {
+    const headers = { 'content-type': 'application/json' }
+    const answer = await fetch(`${url}/api/v2/${path}`, { method, headers, body: JSON.stringify(body) })
+    expect(answer.status).toBe(200)
+    return answer
+  }
+  /** Each site is a group. An alert is `NAME SEVERITY`. */
+  const siteOf = (site: string) => {
+    const send = (alert: string, times = {}) => {
+      const [alertname, severity] = alert.split(' ')
+      return call('alerts', 'POST', [{ labels: { site, alertname, severity }, ...times }])
+    }
+    return {
+      fire: send,
+      resolve: (alert: string) => send(alert, { endsAt: new Date().toISOString() }),
+      /** Waits until the group's newest alarm has this state, and shows these alerts as firing. */
+      shows: (state: string, ...firing: string[]) =>
+        eventually(`${site} is ${state} with ${firing}`, async () => {
+          const { alarms } = await api.alarms.list.query({ channel, state: 'all' })
+          const alarm = alarms
+            .filter(({ alarmKey }) => alarmKey?.includes(site))
+            .sort((a, b) => b.seq - a.seq)[0]
+          const texts = [alarm?.text, ...(alarm?.earlierTexts ?? [])].join('\n')
+          const shown = Array.from(texts.matchAll(/\[FIRING\] (\w+)/g), ([, name]) => name)
+          return alarm?.state === state && String(shown) === String(firing)
+        }),
+    }
+  }
+  const silence = async (alertname: string) => {
+    const matchers = [{ name: 'alertname', value: alertname, isRegex: false }]
+    const times = { startsAt: new Date(), endsAt: new Date(Date.now() + 3_600_000) }
+    const answer = await call('silences', 'POST', { matchers, ...times, createdBy: 'ana', comment: 'Repair' })
+    const { silenceID } = (await answer.json()) as { silenceID: string }
+    return () => call(`silence/${silenceID}`, 'DELETE')
+  }
+
+  const north = siteOf('north')
+  await north.fire('DiskLow warning')
+  await north.shows('ringing', 'DiskLow')
+  await north.fire('DiskFull critical')
+  await north.shows('ringing', 'DiskFull')
+  await north.resolve('DiskLow warning')
+  await north.resolve('DiskFull critical')
+  await north.shows('cleared', 'DiskFull')
+
+  const south = siteOf('south')
+  await south.fire('PumpHot error')
+  await south.fire('FanSlow error')
+  await south.shows('ringing', 'FanSlow', 'PumpHot')
+  const endSilence = await silence('PumpHot')
+  await south.resolve('FanSlow error')
+  await south.shows('cleared', 'FanSlow', 'PumpHot')
+  // The alert has outlasted its silence, so Alertmanager reports it again.
+  await endSilence()
+  await south.shows('ringing', 'PumpHot')
+
+  const east = siteOf('east')
+  await east.fire('Watchdog none')
+  await east.fire('Reboot info')
+  await message('Reboot')
+  await east.fire('Leak critical')
+  await east.fire('Damp error')
+  await east.shows('ringing', 'Leak', 'Damp', 'Reboot', 'Watchdog')
+  await east.resolve('Leak critical')
+  await east.shows('ringing', 'Damp', 'Reboot', 'Watchdog')
+  await east.resolve('Damp error')
+  await east.shows('cleared', 'Damp', 'Reboot', 'Watchdog')
 })
 
 test("PRTG's form is posted as it came, until its preset makes it a readable alarm of 1 sensor", async () => {
