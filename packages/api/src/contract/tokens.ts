@@ -135,7 +135,7 @@ export interface TokenView {
   createdAt: number
   /** Null: it is good until it is revoked. */
   expiresAt: number | null
-  /** When it was used last, to the hour; null: never. */
+  /** When it was last used, to within 10 minutes; null: never. */
   usedAt: number | null
 }
 

@@ -1,28 +1,9 @@
-import { networkSchema } from '@holdfast/api/contract/networks'
+import { networkSchema, overlaps } from '@holdfast/api/contract/networks'
 import { addressesRefusal, type Program } from '@holdfast/api/contract/permissions/programs'
 import { maxNetworks, type ProgramView } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
 
 type Equipment = Pick<ProgramView, 'displayName' | 'status' | 'can' | 'networks' | 'tokens'>
-
-/** The address family, followed by the bits of the network prefix. */
-function prefixOf(network: string): string {
-  const [address = '', length = '128'] = network.replace(/%.*/, '').split('/')
-  const bits = (groups: string[], radix: number, width: number) =>
-    groups
-      .map((group) => Number.parseInt(group, radix).toString(2).padStart(width, '0'))
-      .join('')
-      .slice(0, Number(length))
-  if (!address.includes(':')) return `4${bits(address.split('.'), 10, 8)}`
-  const [head = [], tail = []] = address.split('::').map((half) => half.split(':').filter(Boolean))
-  const zeros = Array.from({ length: 8 - head.length - tail.length }, () => '0')
-  return `6${bits([...head, ...zeros, ...tail], 16, 16)}`
-}
-
-export function overlaps(left: string, right: string): boolean {
-  const [a, b] = [prefixOf(left), prefixOf(right)]
-  return a.startsWith(b) || b.startsWith(a)
-}
 
 /** The equipment in service that has this address, or a part of this network. */
 export const equipmentAt = <Row extends Equipment>(

@@ -18,6 +18,29 @@ test("a token's first use without a quorum is recorded afterwards", async () => 
   expect(directory.sessions.get(token.id)?.usedAt).toBeGreaterThan(0)
 })
 
+test("regression: a token's last use is current, and costs 1 log entry per period", async () => {
+  await using log = await TestLog.start({ isSetUp: true })
+  const { directory, proposer, logger } = log
+  const token = { id: idOf('t', 1), hash: 'ab', lifeMs: null }
+  const program = { id: idOf('p', 9), name: 'ups', displayName: 'UPS', can: ['post' as const], networks: [] }
+  await log.control('token.create', { ...program, channels: [], token })
+  const session = () => directory.sessions.get(token.id)!
+  let now = log.clock.now()
+  const use = new SessionUse({ directory, proposer, clock: { now: () => now, monotonic: () => 0 }, logger, open: () => [] })
+  expect(use.lastUse(session())).toBeNull()
+  use.used(session())
+  await use.write()
+  const propose = vi.spyOn(proposer, 'propose')
+  for (let minute = 0; minute < 9; minute++) {
+    now += 60_000
+    use.used(session())
+  }
+  expect([use.lastUse(session()), propose.mock.calls.length]).toEqual([Math.floor(now), 0])
+  await use.write()
+  await use.write()
+  expect(propose.mock.calls).toMatchObject([['session.used', {}, { ids: [token.id] }]])
+})
+
 test('the use of a rested session is recorded at once, before its idle limit can end it', async () => {
   await using log = await TestLog.start({ isSetUp: true })
   const { directory, proposer, logger } = log

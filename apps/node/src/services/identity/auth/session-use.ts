@@ -32,6 +32,8 @@ export class SessionUse implements Part {
   #used = new Set<string>()
   /** What was told the log a short while ago: SESSION DEVICE, or a session alone. */
   readonly #told = new Set<string>()
+  /** By token ID: its last use at this process. The log has it only after the next write. */
+  readonly #tokenUse = new Map<string, number>()
   readonly jobs = [
     new Job({ name: 'session-activity', everyMs: writeEveryMs, runsAtStart: true, run: () => this.write() }),
   ]
@@ -48,12 +50,19 @@ export class SessionUse implements Part {
     const { id, usedAt, createdAt } = session
     const { directory, clock, proposer } = this.#o
     this.#used.add(id)
-    const isDue = isToken(directory, session)
+    const isProgram = isToken(directory, session)
+    if (isProgram) this.#tokenUse.set(id, clock.now())
+    const isDue = isProgram
       ? usedAt === 0
       : session.deviceId === null && clock.now() - Math.max(createdAt, usedAt) > restedMs
     if (!isDue || this.#told.has(id)) return
     this.#told.add(id)
     this.#propose(proposer.propose('session.used', systemActor, { ids: [id] }), 'use of a session')
+  }
+
+  /** The last use of a token; null: there was none. Its use at another node is known within `writeEveryMs`. */
+  lastUse({ id, usedAt }: SessionRecord): number | null {
+    return Math.max(usedAt, Math.floor(this.#tokenUse.get(id) ?? 0)) || null
   }
 
   /** The session brought a proof of the device's key: it ends with the device. */
@@ -76,12 +85,12 @@ export class SessionUse implements Part {
     const ids = [...this.#used].filter((id) => {
       const session = directory.sessions.get(id)
       if (session === undefined) return false
-      // A token's first use is still unrecorded if there was no quorum.
-      const isFirstUse = session.usedAt === 0 && isToken(directory, session)
-      return isFirstUse || Math.max(session.createdAt, session.usedAt) < before
+      // Staff judge by a token's last use whether its source still works.
+      return isToken(directory, session) || Math.max(session.createdAt, session.usedAt) < before
     })
     this.#used = new Set(ids)
     this.#told.clear()
+    for (const id of this.#tokenUse.keys()) if (!directory.sessions.has(id)) this.#tokenUse.delete(id)
     for (let i = 0; i < ids.length; i += maxSessions)
       await proposer.propose('session.used', systemActor, { ids: ids.slice(i, i + maxSessions) })
     for (const id of ids) this.#used.delete(id)

@@ -26,9 +26,11 @@ import { demandSourceSupport, snmpUserOf, sourceOf } from '../../../state/source
 import { lookAlikesIn, refuseLookAlike } from '../../../trust/look-alikes.ts'
 import { newProgramToken } from '../../../trust/tokens.ts'
 import type { Heartbeats } from '../../alarms/heartbeats/heartbeats.ts'
+import type { SessionUse } from '../../identity/auth/session-use.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
 import { parsePushCa } from './push-ca.ts'
 import type { SnmpUsers } from './snmp-users.ts'
+import { demandFreeAddresses } from './source-addresses.ts'
 
 /** Programs and the tokens by which they come in. */
 export class TokensService implements Part, TokensApi {
@@ -40,6 +42,7 @@ export class TokensService implements Part, TokensApi {
   readonly #views: ChannelViews
   readonly #snmpUsers: SnmpUsers
   readonly #heartbeats: Pick<Heartbeats, 'view'>
+  readonly #use: Pick<SessionUse, 'lastUse'>
 
   constructor(options: {
     directory: Directory
@@ -47,12 +50,14 @@ export class TokensService implements Part, TokensApi {
     views: ChannelViews
     snmpUsers: SnmpUsers
     heartbeats: Pick<Heartbeats, 'view'>
+    use: Pick<SessionUse, 'lastUse'>
   }) {
     this.#directory = options.directory
     this.#proposer = options.proposer
     this.#views = options.views
     this.#snmpUsers = options.snmpUsers
     this.#heartbeats = options.heartbeats
+    this.#use = options.use
   }
 
   list(): ProgramView[] {
@@ -81,6 +86,8 @@ export class TokensService implements Part, TokensApi {
     await refuseLookAlike(name, await lookAlikesIn(this.#directory.people, name))
     const channels = new Set(value.channels.map((reference) => this.#channelId(reference)))
     const id = newId('p')
+    if (can.includes('device'))
+      demandFreeAddresses(this.#directory, { id, networks, channels: [...channels] })
     const { token, hash } = newProgramToken()
     const program = {
       id,
@@ -146,7 +153,9 @@ export class TokensService implements Part, TokensApi {
   }
 
   async setNetworks({ program, networks }: TokenSetNetworks, caller: Caller): Promise<ProgramView> {
-    const { id } = this.#program(program)
+    const { id, can, channels } = this.#program(program)
+    if (can.includes('device'))
+      demandFreeAddresses(this.#directory, { id, networks, channels: channels.map((each) => each.id) })
     await this.#proposer.propose('token.setNetworks', callerActor(caller), { program: id, networks })
     return this.#program(id)
   }
@@ -189,11 +198,11 @@ export class TokensService implements Part, TokensApi {
     const tokens = this.#directory
       .sessionsOf(id)
       .sort((a, b) => b.createdAt - a.createdAt)
-      .map(({ id: token, createdAt, expiresAt, usedAt }) => ({
-        id: token,
-        createdAt,
-        expiresAt: expiresAt === endless ? null : expiresAt,
-        usedAt: usedAt || null,
+      .map((token) => ({
+        id: token.id,
+        createdAt: token.createdAt,
+        expiresAt: token.expiresAt === endless ? null : token.expiresAt,
+        usedAt: this.#use.lastUse(token),
       }))
     const heartbeat = this.#heartbeats.view(id)
     const snmpUser = snmpUserOf(this.#directory, id)?.view ?? null
