@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { characters, names } from './arguments.ts'
 import { edgeCommand } from './edge/edge.ts'
-import { tokenCommand } from './people/token.ts'
+import { tokenCommand } from './equipment/token.ts'
 import { lastMoment, moment } from './time-arguments.ts'
 import { updateCommand } from './update/update.ts'
 

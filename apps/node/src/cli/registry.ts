@@ -189,14 +189,14 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
   },
   token: {
     summary: 'manage the tokens with which programs read and post in channels',
-    load: async () => (await import('./people/token.ts')).tokenCommand(),
+    load: async () => (await import('./equipment/token.ts')).tokenCommand(),
   },
   webhook: {
     summary: 'manage incoming and outgoing webhooks',
-    load: async () => (await import('./people/webhook.ts')).webhookCommand(),
+    load: async () => (await import('./equipment/webhook.ts')).webhookCommand(),
   },
   equipment: {
-    summary: 'list the inputs of equipment and webhooks, and set the rules by which they ring',
+    summary: 'add and configure sources of alarms, and set the rules by which they ring',
     load: async () => (await import('./equipment/equipment.ts')).equipmentCommand(),
   },
   grant: {

@@ -208,9 +208,7 @@ export const configSchema = z
       ),
     syslogPort: portSchema
       .default(0)
-      .describe(
-        'UDP and TCP port for syslog messages from devices (`holdfast token create --can post,device`). 0: disabled.',
-      ),
+      .describe('UDP and TCP port for syslog messages from devices (`holdfast equipment add`). 0: disabled.'),
     snmpPort: portSchema.default(0).describe('UDP port for SNMP traps from devices. 0: disabled.'),
     smtpPort: portSchema.default(0).describe('TCP port for mail (SMTP) from devices. 0: disabled.'),
     mqttPort: portSchema.default(0).describe('TCP port for MQTT messages from devices. 0: disabled.'),

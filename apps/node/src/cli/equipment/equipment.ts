@@ -1,38 +1,23 @@
-/** `holdfast equipment`: the rules, presets and latest inputs of equipment and incoming webhooks. */
+/** `holdfast equipment`: everything about a source. */
 import { Command } from 'commander'
-import { onOrOff } from '../arguments.ts'
-import { print, printJson } from '../output.ts'
-import { openRemote, type RemoteFlags } from '../remote.ts'
+import { addCommand } from './add.ts'
 import { inputsCommand } from './inputs.ts'
 import { presetCommand } from './preset.ts'
 import { ruleCommand } from './rule.ts'
-import { changeSource, readSource, sourceCommand } from './source.ts'
+import { setCommand, settingsCommand, showCommand } from './settings.ts'
+import { snmpUserCommand } from './snmp-user.ts'
+import { listCommand, revokeCommand, rotateCommand } from './token.ts'
 
 export const equipmentCommand = (): Command =>
   new Command('equipment')
+    .addCommand(listCommand())
+    .addCommand(showCommand())
+    .addCommand(addCommand())
+    .addCommand(setCommand())
+    .addCommand(snmpUserCommand())
+    .addCommand(rotateCommand())
+    .addCommand(revokeCommand())
     .addCommand(inputsCommand())
     .addCommand(ruleCommand())
     .addCommand(presetCommand())
-    .addCommand(
-      sourceCommand('settings', "Show or change a source's settings.")
-        .option(
-          '--keys-span-topics <on|off>',
-          'on: a key names the same fault in every MQTT topic; off: each topic has its own faults',
-          onOrOff,
-        )
-        .action(settings),
-    )
-
-async function settings(name: string, flags: RemoteFlags & { keysSpanTopics?: boolean }): Promise<void> {
-  await using remote = await openRemote(flags)
-  const { keysSpanTopics } = flags
-  const view = await (keysSpanTopics === undefined
-    ? readSource(remote.api, name)
-    : changeSource(remote.api, name, () => ({ keysSpanTopics })))
-  if (flags.json) return printJson(view)
-  print(
-    view.keysSpanTopics
-      ? `A key of ${view.source.name} names the same fault in every MQTT topic.`
-      : `Each MQTT topic of ${view.source.name} has its own faults, even if their keys are equal.`,
-  )
-}
+    .addCommand(settingsCommand())

@@ -1,4 +1,4 @@
-/** Reads and changes the settings of a source, which is equipment or an incoming webhook. */
+/** Reads and changes the settings of a source. */
 import type { Api } from '@holdfast/api/client/api'
 import type { SourceRulesView } from '@holdfast/api/contract/equipment'
 import { HoldfastError } from '@holdfast/api/contract/errors'
@@ -9,7 +9,7 @@ import { remoteCommand } from '../remote.ts'
 /** Of 1 change. Each failed attempt means that someone else's change has succeeded. */
 const maxAttempts = 20
 
-export const sourceArgumentHelp = "name of the equipment or webhook, as in 'holdfast token list'"
+export const sourceArgumentHelp = "name of the source, as in 'holdfast equipment list'"
 
 export const sourceCommand = (name: string, description: string): Command =>
   remoteCommand(name).description(description).argument('<name>', sourceArgumentHelp)

@@ -8,12 +8,12 @@ import { type AckFlags, ackOf, withAckFlags } from '../messages/ack-flags.ts'
 import { print, printJson } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
 
-export interface RuleFlags extends AckFlags {
+export interface AlarmRuleFlags extends AckFlags {
   minPriority?: Priority
   keepPriority?: true
 }
 
-export const withRuleFlags = (command: Command): Command =>
+export const withAlarmRuleFlags = (command: Command): Command =>
   withAckFlags(command, 'any')
     .option(
       '--min-priority <priority>',
@@ -26,7 +26,7 @@ export const withRuleFlags = (command: Command): Command =>
     )
 
 /** @throws UsageError */
-export function ruleOf(flags: RuleFlags): DeviceRule | null {
+export function alarmRuleOf(flags: AlarmRuleFlags): DeviceRule | null {
   const ack = ackOf(flags, 'any')
   const { minPriority, keepPriority } = flags
   if (ack !== undefined)
@@ -38,11 +38,11 @@ export function ruleOf(flags: RuleFlags): DeviceRule | null {
   return null
 }
 
-export const ruleText = ({ ack, minPriority, keepsPriority }: DeviceRule): string =>
+export const alarmRuleText = ({ ack, minPriority, keepsPriority }: DeviceRule): string =>
   `${formatDeadline(ack.withinMs)}, from ${ack.from}, priority ${minPriority}${minPriority === 'urgent' ? '' : ' or higher'}${keepsPriority ? ", keeping the sender's priority" : ''}`
 
 export const alarmRuleCommand = (): Command =>
-  withRuleFlags(provenCommand(remoteCommand('alarm-rule')))
+  withAlarmRuleFlags(provenCommand(remoteCommand('alarm-rule')))
     .description(
       'Set or remove the rule by which equipment or a webhook asks for acknowledgement when no other rule matches.',
     )
@@ -50,13 +50,13 @@ export const alarmRuleCommand = (): Command =>
     .option('--remove', 'remove the rule')
     .action(setRule)
 
-async function setRule(name: string, flags: RemoteFlags & RuleFlags & { remove?: true }): Promise<void> {
-  const alarmRule = ruleOf(flags)
+async function setRule(name: string, flags: RemoteFlags & AlarmRuleFlags & { remove?: true }): Promise<void> {
+  const alarmRule = alarmRuleOf(flags)
   if ((alarmRule === null) !== (flags.remove === true))
     throw new UsageError('Specify either --require-ack, such as --require-ack 10m, or --remove.')
   await using remote = await openRemote(flags)
   const program = await remote.api.tokens.setAlarmRule.mutate({ program: name, alarmRule })
   if (flags.json) printJson(program)
   else if (alarmRule === null) print(`Removed the alarm rule of ${program.name}.`)
-  else print(`Alarms from ${program.name} ask for acknowledgement within ${ruleText(alarmRule)}.`)
+  else print(`Alarms from ${program.name} ask for acknowledgement within ${alarmRuleText(alarmRule)}.`)
 }

@@ -1,6 +1,7 @@
 /** Addresses that take messages by plain requests. */
 import { X509Certificate } from 'node:crypto'
 import { decodeText } from '@holdfast/api/client/text-file'
+import { findByName } from '@holdfast/api/contract/name-text'
 import { redactUrl } from '@holdfast/api/contract/redact-url'
 import { hookAddress, maxPushCaBytes, pushCaSchema } from '@holdfast/api/contract/tokens'
 import { Command } from 'commander'
@@ -8,9 +9,9 @@ import { CommandError } from '../errors.ts'
 import { readShortBytes } from '../files.ts'
 import { print, printJson, printSecret } from '../output.ts'
 import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
-import { madeFor, makingToken, type TokenFlags } from './token.ts'
-import { type RuleFlags, ruleOf, ruleText, withRuleFlags } from './token-alarm-rule.ts'
-import { expectEveryOption, type HeartbeatFlags, heartbeatOutput } from './token-heartbeat.ts'
+import { type CreateFlags, channelsOf, creating, madeFor, makingToken, settingsOf, type TokenFlags } from './token.ts'
+import { alarmRuleText } from './alarm-rule.ts'
+import { heartbeatOutput } from './heartbeat.ts'
 
 export function webhookCommand(): Command {
   return new Command('webhook')
@@ -30,24 +31,17 @@ export function webhookCommand(): Command {
         .action(push),
     )
     .addCommand(
-      withRuleFlags(
-        makingToken(
-          'create',
-          'Create an incoming webhook: a URL that posts the requests it receives to a channel.',
-        ),
-      )
+      creating('create', 'Create an incoming webhook: a URL that posts the requests it receives to a channel.')
         .argument('<channel>', 'channel name or id')
         .option(
           '--name <name>',
           "login name of the webhook's program; default: derived from the channel name",
         )
-        .option('--display-name <name>', 'display name')
-        .addOption(expectEveryOption())
         .addHelpText(
           'after',
           '\nAnyone who has the URL can post. Use holdfast token to list, rotate or revoke it.',
         )
-        .action(create),
+        .action((channel, flags) => createWebhook([channel], flags)),
     )
     .addCommand(
       provenCommand(remoteCommand('trust'))
@@ -59,25 +53,17 @@ export function webhookCommand(): Command {
     )
 }
 
-async function create(
-  reference: string,
-  flags: TokenFlags & HeartbeatFlags & RuleFlags & { name?: string; displayName?: string },
-): Promise<void> {
-  const alarmRule = ruleOf(flags)
+/** @param references the URL posts to the first of these channels */
+export async function createWebhook(references: readonly string[], flags: CreateFlags & { name?: string }): Promise<void> {
+  const settings = settingsOf(flags)
+  const { alarmRule } = settings
   await using remote = await openRemote(flags)
-  const channel = reference.replace(/^#/, '')
-  const { name = await freeName(remote, `${channel}-webhook`), displayName } = flags
+  const channels = channelsOf(references)
+  const [channel = ''] = channels
+  const { name = await freeName(remote, `${channel}-webhook`) } = flags
   const { sharedAddress, isSiteName } = await remote.api.setup.state.query()
-  const { token, program } = await remote.api.tokens.create.mutate({
-    name,
-    channels: [channel],
-    can: ['post'],
-    expectEveryMs: flags.expectEvery,
-    ...(alarmRule && { alarmRule }),
-    ...madeFor(flags),
-    ...(displayName !== undefined && { displayName }),
-  })
-  const { id = channel } = program.channels[0] ?? {}
+  const { token, program } = await remote.api.tokens.create.mutate({ name, channels, can: ['post'], ...settings })
+  const { id = channel } = program.channels.find((each) => each.id === channel) ?? findByName(program.channels, channel) ?? {}
   const nodes = remote.access.urls
   const shared = sharedAddress ? [Object.assign(new URL(nodes.best), { hostname: sharedAddress }).origin] : []
   const urls = [...new Set([...shared, ...(isSiteName ? [nodes.best] : []), ...nodes.urls])].map((node) =>
@@ -93,7 +79,7 @@ async function create(
       isSiteName
         ? 'The sender must trust your organization’s CA.'
         : 'The CA certificate is at /ca.pem on each node.',
-      ...(alarmRule ? [`Requests ask for acknowledgement within ${ruleText(alarmRule)}.`] : []),
+      ...(alarmRule ? [`Requests ask for acknowledgement within ${alarmRuleText(alarmRule)}.`] : []),
       ...notes,
     ],
   })

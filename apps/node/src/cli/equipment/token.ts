@@ -1,4 +1,4 @@
-/** Tokens, by which programs come in. */
+/** `holdfast token`. `holdfast equipment` has the same commands for sources. */
 
 import { nameSchema } from '@holdfast/api/contract/names'
 import { type Ability, abilities } from '@holdfast/api/contract/policy'
@@ -8,15 +8,15 @@ import { matching, names } from '../arguments.ts'
 import { age, count, dateTime, print, printJson, printRows, printSecret } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { duration } from '../time-arguments.ts'
-import { alarmRuleCommand, type RuleFlags, ruleOf, ruleText, withRuleFlags } from './token-alarm-rule.ts'
+import { alarmRuleCommand, type AlarmRuleFlags, alarmRuleOf, alarmRuleText, withAlarmRuleFlags } from './alarm-rule.ts'
 import {
   expectEveryOption,
   type HeartbeatFlags,
   heartbeatCommand,
   heartbeatOutput,
   heartbeatText,
-} from './token-heartbeat.ts'
-import { snmpUserCommand } from './token-snmp-user.ts'
+} from './heartbeat.ts'
+import { snmpUserCommand } from './snmp-user.ts'
 
 /** What says where and for how long a new token is good. */
 export interface TokenFlags extends RemoteFlags {
@@ -24,10 +24,20 @@ export interface TokenFlags extends RemoteFlags {
   expires?: number
 }
 
-export function tokenCommand(): Command {
-  return new Command('token')
+/** How a source's input is read. */
+export interface InputFlags {
+  log?: boolean
+  encoding?: string
+}
+
+export interface CreateFlags extends TokenFlags, AlarmRuleFlags, HeartbeatFlags, InputFlags {
+  displayName?: string
+}
+
+export const tokenCommand = (): Command =>
+  new Command('token')
     .addCommand(
-      withRuleFlags(makingToken('create', 'Add a program and create its token.'))
+      creating('create', 'Add a program and create its token.')
         .argument('<name>', 'login name of the program', matching(nameSchema))
         .requiredOption('--channels <names>', 'channels to add the program to, separated by commas', names)
         .requiredOption(
@@ -35,34 +45,59 @@ export function tokenCommand(): Command {
           `permissions in those channels, separated by commas: ${abilities.join(', ')}`,
           abilityList,
         )
-        .option('--display-name <name>', 'display name')
-        .addOption(expectEveryOption())
         .addHelpText('after', '\nThe token is shown only once. It gives access to these channels only.')
         .action(create),
     )
-    .addCommand(remoteCommand('list').description('List programs and their tokens.').action(list))
-    .addCommand(
-      withLife(provenCommand(remoteCommand('rotate')))
-        .description('Create a new token for a program. Previous tokens stay valid for an overlap period.')
-        .argument('<name>', 'name of the program')
-        .addOption(
-          new Option('--overlap <time>', 'how long previous tokens stay valid; 0h expires them immediately')
-            .argParser(duration(tokenOverlapMs.most, 0))
-            .default(tokenOverlapMs.usual, `${tokenOverlapMs.usual / 86_400_000}d`),
-        )
-        .action(rotate),
-    )
-    .addCommand(
-      remoteCommand('revoke')
-        .description('Revoke the tokens of a program: its connections close immediately.')
-        .argument('<name>', 'name of the program')
-        .option('--token <id>', 'revoke only this token, by the id from holdfast token list --json')
-        .action(revoke),
-    )
+    .addCommand(listCommand())
+    .addCommand(rotateCommand())
+    .addCommand(revokeCommand())
     .addCommand(snmpUserCommand())
     .addCommand(alarmRuleCommand())
     .addCommand(heartbeatCommand())
-}
+
+export const listCommand = (): Command =>
+  remoteCommand('list').description('List sources and other programs, with their tokens.').action(list)
+
+export const rotateCommand = (): Command =>
+  withLife(provenCommand(remoteCommand('rotate')))
+    .description('Create a new token for a program. Previous tokens stay valid for an overlap period.')
+    .argument('<name>', 'name of the program')
+    .addOption(
+      new Option('--overlap <time>', 'how long previous tokens stay valid; 0h expires them immediately')
+        .argParser(duration(tokenOverlapMs.most, 0))
+        .default(tokenOverlapMs.usual, `${tokenOverlapMs.usual / 86_400_000}d`),
+    )
+    .action(rotate)
+
+export const revokeCommand = (): Command =>
+  remoteCommand('revoke')
+    .description('Revoke the tokens of a program: its connections close immediately.')
+    .argument('<name>', 'name of the program')
+    .option('--token <id>', 'revoke only this token, by the id from holdfast token list --json')
+    .action(revoke)
+
+export const withInputFlags = (command: Command): Command =>
+  command
+    .option('--log', 'the sender is a log: ignore its syslog below warning, unless a rule matches it')
+    .option('--encoding <name>', 'encoding of input that declares none, such as windows-1252; utf-8 unless set')
+
+/** A command that creates a program which may post. */
+export const creating = (name: string, summary: string): Command =>
+  withInputFlags(withAlarmRuleFlags(makingToken(name, summary)))
+    .option('--display-name <name>', 'display name')
+    .addOption(expectEveryOption())
+
+/** The settings of a new program. @throws UsageError */
+export const settingsOf = (flags: CreateFlags) => ({
+  ...madeFor(flags),
+  displayName: flags.displayName,
+  alarmRule: alarmRuleOf(flags) ?? undefined,
+  expectEveryMs: flags.expectEvery,
+  isLog: flags.log,
+  encoding: flags.encoding,
+})
+
+export const channelsOf = (references: readonly string[]): string[] => references.map((each) => each.replace(/^#/, ''))
 
 const withLife = (command: Command): Command =>
   command.option(
@@ -93,25 +128,10 @@ function abilityList(text: string): Ability[] {
   throw new InvalidArgumentError(`Enter one or more of ${abilities.join(', ')}, separated by commas.`)
 }
 
-async function create(
-  name: string,
-  flags: TokenFlags &
-    RuleFlags &
-    HeartbeatFlags & { channels: string[]; can: Ability[]; displayName?: string },
-): Promise<void> {
-  const alarmRule = ruleOf(flags)
+async function create(name: string, flags: CreateFlags & { channels: string[]; can: Ability[] }): Promise<void> {
+  const program = { name, can: flags.can, channels: channelsOf(flags.channels), ...settingsOf(flags) }
   await using remote = await openRemote(flags)
-  const { can, displayName } = flags
-  const channels = flags.channels.map((channel) => channel.replace(/^#/, ''))
-  const made = await remote.api.tokens.create.mutate({
-    name,
-    can,
-    channels,
-    ...madeFor(flags),
-    expectEveryMs: flags.expectEvery,
-    ...(alarmRule && { alarmRule }),
-    ...(displayName !== undefined && { displayName }),
-  })
+  const made = await remote.api.tokens.create.mutate(program)
   const { fields, notes } = await heartbeatOutput(remote, made)
   show({ ...made, ...fields }, flags, notes)
 }
@@ -161,7 +181,7 @@ function show(
   })
 }
 
-const channelText = ({ name, isUnassigned }: ProgramView['channels'][number]): string =>
+export const channelText = ({ name, isUnassigned }: ProgramView['channels'][number]): string =>
   isUnassigned ? `${name} (not assigned)` : name
 
 async function list(flags: RemoteFlags): Promise<void> {
@@ -194,17 +214,17 @@ async function list(flags: RemoteFlags): Promise<void> {
             .join(', '),
       },
       { title: 'SNMPv3 user', value: (row) => row.snmpUser?.name ?? null },
-      { title: 'alarm rule', value: (row) => (row.alarmRule ? ruleText(row.alarmRule) : null) },
+      { title: 'alarm rule', value: (row) => (row.alarmRule ? alarmRuleText(row.alarmRule) : null) },
       { title: 'heartbeat', value: (row) => (row.heartbeat ? heartbeatText(row.heartbeat) : null) },
       { title: 'last beat', value: (row) => (row.heartbeat ? age(row.heartbeat.lastBeatAt) : null) },
     ],
   })
 }
 
-const lastUse = ({ tokens }: ProgramView): number | null =>
+export const lastUse = ({ tokens }: ProgramView): number | null =>
   Math.max(0, ...tokens.map(({ usedAt }) => usedAt ?? 0)) || null
 
-function endOf({ tokens, status, isBuiltIn }: ProgramView): string {
+export function endOf({ tokens, status, isBuiltIn }: ProgramView): string {
   const [newest] = tokens
   if (status !== 'active') return status
   if (newest === undefined) return isBuiltIn ? 'built in' : 'revoked'

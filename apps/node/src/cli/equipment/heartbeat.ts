@@ -19,8 +19,8 @@ export const expectEveryOption = (): Option =>
     'raise an alarm when the program sends nothing for this long: 10s to 35d',
   ).argParser(duration(heartbeatIntervalMs.max, heartbeatIntervalMs.min))
 
-export const heartbeatText = ({ state, expectEveryMs, site }: HeartbeatView): string =>
-  `${state}, every ${formatDeadline(expectEveryMs)}${site === null ? '' : ` at ${site}`}`
+export const heartbeatText = ({ state, missingAddresses, expectEveryMs, site }: HeartbeatView): string =>
+  `${state}${missingAddresses ? ` (${missingAddresses.join(', ')})` : ''}, every ${formatDeadline(expectEveryMs)}${site === null ? '' : ` at ${site}`}`
 
 /** The `--json` field and the notes that give a new token's heartbeat URL. */
 export async function heartbeatOutput(
