@@ -53,7 +53,7 @@ export class ClientFrames {
   private authorize(connection: Connection, frame: ClientFrame): void {
     const person = connection.personNo === 0 ? null : this.o.directory.peopleByNo.get(connection.personNo)
     // The SDK sends the other frames by itself, even if the program hangs.
-    if (person?.can && frame.t in operations) this.o.heartbeats.heard(person.id)
+    if (person?.can && frame.t in operations) this.o.heartbeats.heard(person.id, connection.remote)
     const action = actions[frame.t]
     // A connection is opened only by people whose password is their own; see SessionGuard.authenticateSocket.
     const refusal =

@@ -17,6 +17,8 @@ export const features = {
   faultOwners: '0.6.0',
   /** Nodes exchange the receipts of devices, timelines have `delivered`, and an all-clear can have `noFault`. */
   alarmReceipts: '0.6.0',
+  /** Each listed address of a device has its own heartbeat. */
+  addressHeartbeats: '0.6.0',
 } as const
 
 export type Feature = keyof typeof features

@@ -4,6 +4,8 @@ import { unitMs } from './duration.ts'
 
 export const heartbeatIntervalMs = { min: 10 * unitMs.s, max: 35 * unitMs.d } as const
 export const heartbeatAlarmKey = 'holdfast-heartbeat'
+/** The key of the alarm about 1 silent address of a source that has several. */
+export const addressAlarmKey = (address: string): string => `${heartbeatAlarmKey}:${address}`
 /** The key of the alarm about a failed run. */
 export const heartbeatFailureKey = 'holdfast-heartbeat-failure'
 export const heartbeatPath = '/api/v1/heartbeat'
@@ -18,6 +20,8 @@ export interface HeartbeatView {
    * revoked. `unknown`: its site is disconnected. `failed`: its latest run has reported a failure.
    */
   state: 'waiting' | 'healthy' | 'missing' | 'failed' | 'paused' | 'unknown'
+  /** With `missing`: the silent addresses of a source that has several. */
+  missingAddresses?: string[]
   /** Null: none is known. A site's beats appear up to 1 minute late. */
   lastBeatAt: number | null
   /** The name of the edge node that monitors it; null: the core does. */

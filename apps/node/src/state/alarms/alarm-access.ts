@@ -1,7 +1,6 @@
 /** Who may act on an alarm. A node checks this before it proposes or queues, and the state machine again. */
 
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
 import { msg } from '@holdfast/api/contract/node-text'
 import { type OperationName, operations } from '@holdfast/api/contract/operations'
 import {
@@ -17,6 +16,7 @@ import { allowed } from '@holdfast/api/contract/policy'
 import { isAlertSender } from '../built-in-programs.ts'
 import { admit, factsOf, type Participant } from '../conversation.ts'
 import type { Directory, PersonRecord } from '../directory.ts'
+import { silenceKeys } from '../heartbeat-addresses.ts'
 import type { Operation } from '../operations/codec.ts'
 import { type Alarm, type AlarmSource, type Audience, isAnswerable, senderIdOf } from './alarm.ts'
 import type { AlarmRows } from './alarm-rows.ts'
@@ -105,8 +105,10 @@ export const alarmChanged = (): HoldfastError =>
 export const canManageAlarm = (alarm: Pick<Alarm, 'senderNo'>, { channel, person }: Participant): boolean =>
   managesAlarm(person, factsOf(channel, person), { isOwn: alarm.senderNo === person.no })
 
-export const isHeartbeatAlarm = ({ sources }: Directory, alarm: Alarm): boolean =>
-  alarm.alarmKey === heartbeatAlarmKey && sources.get(senderIdOf(alarm)).heartbeatEveryMs !== null
+export function isHeartbeatAlarm(directory: Directory, alarm: Alarm): boolean {
+  const sender = directory.people.get(senderIdOf(alarm))
+  return sender !== undefined && silenceKeys(directory, sender).some((key) => key === alarm.alarmKey)
+}
 
 /** Marks an alarm whose fault the node itself observes, until that fault is over. */
 export function observedSource(directory: Directory, alarm: Alarm): SourceFacts {

@@ -4,7 +4,7 @@ import type { AckRequest, AlarmRef, AlarmState, CloseReason } from '@holdfast/ap
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import type { TimelineEventName } from '@holdfast/api/contract/alarm-timeline'
 import type { FileView } from '@holdfast/api/contract/files'
-import { heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
+import { addressAlarmKey, heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
 import { limits } from '@holdfast/api/contract/limits'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { prepared, type Row } from '@holdfast/db'
@@ -198,7 +198,7 @@ export class AlarmRows implements AlarmSource {
   newestSeqs({ channelNo, senderNo }: Origin, afterSeq: number): { messageSeq: number; alarmSeq: number } {
     const sql = `SELECT max(key) AS message, max(key) FILTER (WHERE data ->> 'ack' IS NOT NULL) AS alarm
       FROM message WHERE key > ? AND key < ? AND +sender = ? AND kind = 0
-      AND data ->> 'alarmKey' IS NOT '${heartbeatAlarmKey}'`
+      AND data ->> 'alarmKey' IS NOT '${heartbeatAlarmKey}' AND (data ->> 'alarmKey' GLOB '${addressAlarmKey('*')}') IS NOT 1`
     const range = [messageKey(channelNo, afterSeq), messageKey(channelNo + 1, 0)]
     const [row] = this.#rows.all<{ message: number | null; alarm: number | null }>(sql, ...range, senderNo)
     return { messageSeq: seqOf(row?.message ?? 0), alarmSeq: seqOf(row?.alarm ?? 0) }

@@ -1,7 +1,7 @@
 import type { AckRequest } from '@holdfast/api/contract/alarm-state'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import { heartbeatAlarmKey, heartbeatFailureKey } from '@holdfast/api/contract/heartbeats'
+import { heartbeatFailureKey } from '@holdfast/api/contract/heartbeats'
 import { inEnglish, textFields } from '@holdfast/api/contract/node-text'
 import { defaultDeadlineMs } from '@holdfast/api/contract/source-rules'
 import type { Listeners } from '../../../data/changes.ts'
@@ -26,12 +26,13 @@ import {
   alarmText,
   failedText,
   restoredText,
+  senderName,
   succeededText,
   unmonitoredText,
   withHeading,
 } from './heartbeat-text.ts'
-import { faultOf, type Heartbeats, versionOf } from './heartbeats.ts'
-import { failureText, isOverdue, noSilence } from './watch.ts'
+import { faultOf, type Heartbeats, silenceOf, versionOf } from './heartbeats.ts'
+import { failureText, isOverdue, noSilence, parseWatchId } from './watch.ts'
 import type { Watched } from './watch-table.ts'
 
 const postEveryMs = 500
@@ -66,13 +67,13 @@ export class HeartbeatAlarms implements Part {
     },
     // Retention removes a taken alarm without naming it.
     expired: () => {
-      for (const id of this.#missing) this.#recheck(id)
+      for (const id of this.#missing) this.#o.heartbeats.changed.add(id)
     },
     branch: () => this.#recheckAll(),
     provisionalEnded: () => this.#recheckAll(),
   }
   readonly #o: HeartbeatAlarmsOptions
-  /** IDs of the overdue programs. */
+  /** IDs of the overdue watches. */
   readonly #missing = new Set<string>()
 
   constructor(options: HeartbeatAlarmsOptions) {
@@ -142,7 +143,10 @@ export class HeartbeatAlarms implements Part {
   }
 
   #recheck(id: string): void {
-    if (this.#o.directory.sources.get(id).heartbeatSetAt !== null) this.#o.heartbeats.changed.add(id)
+    const { directory, heartbeats } = this.#o
+    const program = directory.people.get(id)
+    if (program === undefined || directory.sources.get(id).heartbeatSetAt === null) return
+    for (const each of heartbeats.table.idsOf(program)) heartbeats.changed.add(each)
   }
 
   #recheckAll(): void {
@@ -175,12 +179,14 @@ export class HeartbeatAlarms implements Part {
     const { directory, standing, heartbeats } = this.#o
     const { table } = heartbeats
     this.#missing.delete(id)
-    const program = directory.people.get(id)
+    const { programId, address } = parseWatchId(id)
+    const program = directory.people.get(programId)
     if (program?.status !== 'active') return []
     const watched = table.isPaused(program) ? undefined : table.get(id)
     if (standing.remoteCore !== null && !(watched && table.isMonitoredHere(watched))) return []
     const channels = table.channelsOf(program)
-    if (watched === undefined) return channels.flatMap((channel) => this.#withdrawal(program, channel) ?? [])
+    if (watched === undefined)
+      return channels.flatMap((channel) => this.#withdrawal(program, channel, address) ?? [])
     if (isOverdue(watched.watch, watched.everyMs)) this.#missing.add(id)
     const site = table.siteOf(watched)
     return channels.flatMap((channel) => {
@@ -192,22 +198,33 @@ export class HeartbeatAlarms implements Part {
   }
 
   /** @param ringsHere false: the sender's site raises the alarm in this channel */
-  #silence({ program, watch, everyMs }: Watched, channel: ChannelRecord, ringsHere: boolean): Post | null {
+  #silence(watched: Watched, channel: ChannelRecord, ringsHere: boolean): Post | null {
     const { faults, heartbeats } = this.#o
-    const fault = faultOf(program, channel, heartbeatAlarmKey)
+    const { program, address, watch, everyMs } = watched
+    const name = senderName(program.displayName, address)
+    const fault = silenceOf(program, channel, address)
     const state = faults.stateOf(fault)
     const provenVersion = versionOf(state) + Number(state?.status === 'cleared')
     if (provenVersion > watch.version) {
       // The channel proves a beat that this node has missed, for example before a restore.
       Object.assign(watch, noSilence, { version: provenVersion, beatAt: null })
-      heartbeats.table.touch(program.id)
+      heartbeats.table.touch(watch.program)
       heartbeats.exchange.report(watch)
     }
     if (isActive(state) && versionOf(state) === watch.version) return null
     if (!isOverdue(watch, everyMs))
-      return isActive(state) ? () => faults.clear(fault, restoredText(program.displayName)) : null
-    const text = alarmText(program.displayName, everyMs, watch.beatAt)
+      return isActive(state) ? () => faults.clear(fault, restoredText(name)) : null
+    if (this.#isLeftToAddress(watched)) return null
+    const text = alarmText(name, everyMs, watch.beatAt)
     return ringsHere ? () => faults.raise(fault, text, this.#ackOf(program), String(watch.version)) : null
+  }
+
+  /** If the program's last beat came from an address with its own watch, that watch's alarm reports the silence. */
+  #isLeftToAddress({ program, address, watch: { beatAt } }: Watched): boolean {
+    if (address !== undefined || beatAt === null) return false
+    return this.#o.heartbeats.table
+      .of(program)
+      .some((each) => each.address !== undefined && (each.watch.beatAt ?? 0) >= beatAt)
   }
 
   /** The node that received a report has posted it in the channels that it has. This completes the others. */
@@ -224,14 +241,17 @@ export class HeartbeatAlarms implements Part {
   }
 
   /** Ends the alarm of a sender that is no longer monitored. An all-clear would announce that the sender is back. */
-  #withdrawal(program: PersonRecord, channel: ChannelRecord): Post | null {
+  #withdrawal(program: PersonRecord, channel: ChannelRecord, address: string | undefined): Post | null {
     const { faults } = this.#o
-    const fault = faultOf(program, channel, heartbeatAlarmKey)
+    const fault = silenceOf(program, channel, address)
     const state = faults.stateOf(fault)
     if (!isActive(state) || state.status === 'waiting') return null
     return async () => {
       await this.#cancel(program, channel, state.revision.slice(program.id.length + 1))
-      const report = { ...textFields(unmonitoredText(program.displayName)), priority: 'normal' } as const
+      const report = {
+        ...textFields(unmonitoredText(senderName(program.displayName, address))),
+        priority: 'normal',
+      } as const
       await faults.post(fault, messageIdOf(fault, [state.revision]), report)
     }
   }

@@ -2,6 +2,9 @@ import { deadlineValue } from '@holdfast/api/contract/duration'
 import { inEnglish, joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { utcValue } from '../../../platform/alerts.ts'
 
+export const senderName = (name: string, address: string | undefined): string =>
+  address === undefined ? name : `${name} (${address})`
+
 export function alarmText(name: string, everyMs: number, beatAt: number | null): NodeText {
   const missing = msg`Heartbeat missing: ${name} has sent nothing for more than ${deadlineValue(everyMs)}.`
   return beatAt === null ? missing : joinTexts([missing, msg`The last beat was at ${utcValue(beatAt)}.`])

@@ -44,8 +44,9 @@ async function singleNode() {
     directory: {
       ...log.directory,
       edges: new Map(),
+      nodes: new Map(),
       sources: { get: () => ({ ...defaultSource, heartbeatEveryMs: 10_000, heartbeatSetAt: 1 }) },
-      programs: () => [program],
+      programs: () => [...log.directory.people.values()],
       channelsOf: () => state.channels,
       sessionsOf: () => state.tokens,
     },
@@ -62,11 +63,16 @@ async function singleNode() {
   const caller = { personId: 'p' } as Caller
   return {
     ...{ clock, state, program, saved, log },
-    beat: () => running.heartbeats.heard('p'),
+    beat: (address = '') => running.heartbeats.heard('p', address),
     fail: (message: string) => running.alarms.failed(caller, { exitStatus: null, message }),
     succeed: () => {
       running.heartbeats.heard('p', '', { isSuccess: true })
       return running.alarms.succeeded(caller)
+    },
+    /** Makes the program a device with these addresses. */
+    listAddresses: (...networks: string[]) => {
+      log.directory.people.set('p', { ...program, can: ['post', 'device'], networks })
+      running.heartbeats.committed.person?.(['p'])
     },
     commit: () => running.heartbeats.committed.person?.(['p']),
     view: () => running.heartbeats.view('p'),
@@ -93,6 +99,34 @@ test('each silence raises 1 alarm, and jitter raises none', async () => {
     expect(await node.postsWithin(gapMs)).toEqual([])
   }
   expect(await node.postsWithin(1600)).toEqual(['alarm'])
+})
+
+test('regression: each listed address that has sent a beat raises its own alarm', async () => {
+  const node = await singleNode()
+  node.listAddresses('10.0.0.1', 'FD00:0::2/128', '10.0.0.3', '10.0.1.0/24')
+  const beating = async (...addresses: string[]) => {
+    const posts: string[] = []
+    for (let round = 0; round < 5; round++) {
+      for (const address of addresses) node.beat(address)
+      posts.push(...(await node.postsWithin(5000)))
+    }
+    return posts
+  }
+  expect(await beating('::ffff:10.0.0.1', 'fd00::2', '10.0.1.9')).toEqual([])
+  expect(await beating('10.0.0.1')).toEqual(['alarm'])
+  expect(node.log.ringing()).toEqual([expect.stringContaining('Pump (fd00::2) has sent nothing')])
+  expect(node.view()).toMatchObject({ state: 'missing', missingAddresses: ['fd00::2'] })
+  node.log.acknowledge()
+  await node.crash(0)
+  expect(await beating()).toEqual(['alarm'])
+  expect(node.log.keys()).toEqual(['holdfast-heartbeat:fd00::2', 'holdfast-heartbeat:10.0.0.1'])
+  expect(await beating('10.0.0.1', 'fd00::2')).toEqual(['clear', 'clear'])
+  expect(node.view()?.state).toBe('healthy')
+
+  expect(await beating('10.0.0.1')).toEqual(['alarm'])
+  node.listAddresses('10.0.0.1')
+  expect(await beating('10.0.0.1')).toEqual(['cancelAlarm', 'post'])
+  expect(await beating()).toEqual(['alarm'])
 })
 
 test('downtime, a lost quorum and clock jumps are no silence', async () => {

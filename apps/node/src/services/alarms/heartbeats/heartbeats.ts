@@ -1,11 +1,13 @@
-import { type HeartbeatView, heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
+import { addressAlarmKey, type HeartbeatView, heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
 import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Listeners } from '../../../data/changes.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
+import { unmapped } from '../../../platform/address-scope.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { addressesOf } from '../../../platform/networks.ts'
 import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
+import { heartbeatAddresses } from '../../../state/heartbeat-addresses.ts'
 import {
   type FaultSource,
   type FaultState,
@@ -13,7 +15,7 @@ import {
   type NodeFault,
   storedState,
 } from '../intake/node-faults.ts'
-import { excuse, isOverdue, toleratedMs } from './watch.ts'
+import { excuse, isOverdue, toleratedMs, watchId } from './watch.ts'
 import { WatchExchange, type WatchExchangeOptions } from './watch-exchange.ts'
 import { type Watched, WatchTable, type WatchTableOptions } from './watch-table.ts'
 
@@ -43,6 +45,14 @@ export const faultOf = (program: PersonRecord, channel: ChannelRecord, key: stri
   idPrefix: `${heartbeatAlarmKey}-`,
 })
 
+/** The fault that the silence of a program, or of 1 of its addresses, is in a channel. */
+export const silenceOf = (
+  program: PersonRecord,
+  channel: ChannelRecord,
+  address: string | undefined,
+): NodeFault =>
+  faultOf(program, channel, address === undefined ? heartbeatAlarmKey : addressAlarmKey(address))
+
 /** An alarm's occurrence is the version of the last beat, or the `at` of the failure. */
 export const versionOf = (state: FaultState | undefined): number => Number(state?.occurrence) || 0
 
@@ -52,11 +62,12 @@ export class Heartbeats implements Part {
   readonly jobs: Job[]
   readonly exchange: WatchExchange
   readonly table: WatchTable
-  /** IDs of the programs whose alarms may differ from their watches. `HeartbeatAlarms` removes them. */
+  /** IDs of the watches whose alarms may differ from them. `HeartbeatAlarms` removes them. */
   readonly changed = new Set<string>()
   readonly committed: Listeners = {
     source: (ids) => {
       for (const id of ids) this.table.touch(id)
+      this.#requestSweep()
     },
     person: () => this.#requestSweep(),
     session: () => this.#requestSweep(),
@@ -103,18 +114,21 @@ export class Heartbeats implements Part {
 
   /**
    * Records a beat if this account has a heartbeat.
-   * @param remote the origin of an HTTP request
+   * @param remote the sender's address, or the origin of an HTTP request
    * @param isSuccess the request reports a successful run
    */
   heard(personId: string, remote = '', { isSuccess = false } = {}): void {
     const { people, edges } = this.#o.directory
     const program = people.get(personId)
     if (!program?.can) return
-    const [, , via] = addressesOf(remote)
+    const [known, told, via] = addressesOf(remote)
     const edge = via === undefined ? undefined : [...edges.values()].find(({ name }) => name === via)
     // A site has already counted the request that it forwards.
     if (edge !== undefined && this.table.canMonitor(edge, program)) return
     this.exchange.beat(personId)
+    const address = unmapped(told ?? known)
+    if (heartbeatAddresses(this.#o.directory, program).includes(address))
+      this.exchange.beat(watchId(personId, address))
     if (isSuccess) this.exchange.succeeded(personId)
   }
 
@@ -131,18 +145,25 @@ export class Heartbeats implements Part {
     }
     const watched = this.table.get(programId)
     if (watched === undefined) return null
+    const missingAddresses = this.table
+      .of(watched.program)
+      .flatMap((each) =>
+        each.address !== undefined && this.#stateOf(each) === 'missing' ? [each.address] : [],
+      )
     return {
       expectEveryMs: watched.everyMs,
-      state: this.#stateOf(watched),
+      ...(missingAddresses.length > 0
+        ? { state: 'missing', missingAddresses }
+        : { state: this.#stateOf(watched) }),
       lastBeatAt: watched.watch.beatAt,
       site: this.table.siteOf(watched)?.name ?? null,
     }
   }
 
   /** Whether the current silence has an active alarm. */
-  isRaised({ program, watch }: Watched): boolean {
+  isRaised({ program, address, watch }: Watched): boolean {
     return this.table.channelsOf(program).some((channel) => {
-      const state = storedState(this.#o, faultOf(program, channel, heartbeatAlarmKey))
+      const state = storedState(this.#o, silenceOf(program, channel, address))
       return isActive(state) && versionOf(state) >= watch.version
     })
   }

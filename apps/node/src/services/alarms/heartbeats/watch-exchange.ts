@@ -9,7 +9,7 @@ import type { Standing } from '../../../data/standing.ts'
 import { heartbeatsKind } from '../../../edge/link/protocol.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { assignedChannels } from '../../../state/program-channels.ts'
-import { merge, noSilence, toleratedMs, type Watch, watchSchema } from './watch.ts'
+import { merge, noSilence, parseWatchId, toleratedMs, type Watch, watchSchema } from './watch.ts'
 import type { Watched, WatchTable, WatchTableOptions } from './watch-table.ts'
 
 const exchangeLimits = {
@@ -22,7 +22,7 @@ const exchangeLimits = {
 } as const
 
 const frameSchema = z.object({
-  /** Program IDs. */
+  /** Watch IDs. */
   beats: z.array(watchSchema.shape.program).max(exchangeLimits.itemsPerFrame).default([]),
   successes: z.array(watchSchema.shape.program).max(exchangeLimits.itemsPerFrame).default([]),
   watches: z.array(watchSchema).max(exchangeLimits.itemsPerFrame).default([]),
@@ -71,7 +71,7 @@ export class WatchExchange {
 
   beat(id: string): void {
     const { directory, clock, edgeId } = this.#o
-    if (!directory.people.get(id)?.can) return
+    if (!directory.people.get(parseWatchId(id).programId)?.can) return
     if (this.#forwards(id)) return void this.#beats.add(id)
     const watched = this.#table.get(id)
     if (watched === undefined) return
@@ -148,7 +148,7 @@ export class WatchExchange {
   fromEdge(edgeId: string, payload: unknown, hasSignedIn: (id: string) => boolean): void {
     const { beats, successes, watches } = frameOf(payload)
     const edge = this.#o.directory.edges.get(edgeId)
-    for (const id of beats.filter(hasSignedIn)) this.beat(id)
+    for (const id of beats) if (hasSignedIn(parseWatchId(id).programId)) this.beat(id)
     for (const id of successes.filter(hasSignedIn)) this.succeeded(id)
     const newer: Watch[] = []
     for (const reported of watches) {
@@ -163,7 +163,7 @@ export class WatchExchange {
 
   #forwards(id: string): boolean {
     const { directory, edgeId, isWorker, standing } = this.#o
-    const program = directory.people.get(id)
+    const program = directory.people.get(parseWatchId(id).programId)
     const lacksChannels = edgeId !== null && !(program && assignedChannels(directory, program).length > 0)
     return isWorker || standing.isGateway || lacksChannels
   }

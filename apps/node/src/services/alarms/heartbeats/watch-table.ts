@@ -4,9 +4,10 @@ import type { Clock } from '../../../platform/clock.ts'
 import { may } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory, EdgeRecord, PersonRecord } from '../../../state/directory.ts'
 import { isServedAt } from '../../../state/edge-scope.ts'
+import { heartbeatAddresses } from '../../../state/heartbeat-addresses.ts'
 import { newestToken } from '../../../state/newest-token.ts'
 import { assignedChannels } from '../../../state/program-channels.ts'
-import { isOverdue, noSilence, toleratedMs, type Watch, watchSchema } from './watch.ts'
+import { isOverdue, noSilence, parseWatchId, toleratedMs, type Watch, watchId, watchSchema } from './watch.ts'
 
 const storageKey = 'heartbeats'
 /** The time that was observed after the watches were saved. */
@@ -23,6 +24,8 @@ export interface WatchTableOptions {
 
 export interface Watched {
   program: PersonRecord
+  /** Undefined: the watch is of the whole program. */
+  address: string | undefined
   everyMs: number
   watch: Watch
 }
@@ -40,7 +43,7 @@ interface Entry {
   wasOverdue: boolean
 }
 
-/** This node's watches, by program ID. A silence is counted only when its watch is read, so time passes at no cost per watch. */
+/** This node's watches, by `watchId`. A silence is counted only when its watch is read, so time passes at no cost per watch. */
 export class WatchTable {
   readonly #o: WatchTableOptions
   #entries = new Map<string, Entry>()
@@ -83,41 +86,56 @@ export class WatchTable {
     this.#observedMs += elapsedMs
   }
 
-  /** Undefined: the program has no heartbeat. Call `touch` after changing the watch. */
+  /** Undefined: the program or address has no heartbeat. Call `touch` after changing the watch. */
   get(id: string): Watched | undefined {
-    const { people, sources } = this.#o.directory
-    const program = people.get(id)
-    const { heartbeatEveryMs: everyMs, heartbeatSetAt: setAt } = sources.get(id)
+    const { directory } = this.#o
+    const { programId, address } = parseWatchId(id)
+    const program = directory.people.get(programId)
+    const { heartbeatEveryMs: everyMs, heartbeatSetAt: setAt } = directory.sources.get(programId)
     if (program === undefined || everyMs === null || setAt === null) return undefined
+    if (address !== undefined && !heartbeatAddresses(directory, program).includes(address)) return undefined
     const entry =
       this.#entries.get(id) ??
       newEntry({ program: id, setAt, version: 0, beatAt: null, site: null, ...noSilence }, this.#observedMs)
     const watch = this.#count(entry)
     if (watch.setAt !== setAt) Object.assign(watch, noSilence, { setAt })
     this.#entries.set(id, entry)
-    return { program, everyMs, watch }
+    return { program, address, everyMs, watch }
+  }
+
+  /** The IDs of a program's own watch and of those of its addresses. */
+  idsOf(program: PersonRecord): string[] {
+    return [
+      program.id,
+      ...heartbeatAddresses(this.#o.directory, program).map((each) => watchId(program.id, each)),
+    ]
+  }
+
+  of(program: PersonRecord): Watched[] {
+    return this.idsOf(program).flatMap((id) => this.get(id) ?? [])
   }
 
   all(): Watched[] {
-    return this.#o.directory.programs().flatMap(({ id }) => this.get(id) ?? [])
+    return this.#o.directory.programs().flatMap((program) => this.of(program))
   }
 
-  /** Has the next review look at this program. */
+  /** Has the next review look at this watch. */
   touch(id: string): void {
     this.get(id)
     const entry = this.#entries.get(id)
     if (entry !== undefined) entry.reviewAt = -Infinity
   }
 
-  /** Has the next review look at every program. */
+  /** Has the next review look at every watch. */
   touchAll(): void {
     for (const entry of this.#entries.values()) entry.reviewAt = -Infinity
-    for (const { id } of this.#o.directory.programs()) if (!this.#entries.has(id)) this.touch(id)
+    for (const program of this.#o.directory.programs())
+      for (const id of this.idsOf(program)) if (!this.#entries.has(id)) this.touch(id)
   }
 
   /**
    * Looks at the watches that were touched or are due.
-   * @returns the IDs of the programs whose alarms may have to change, and the watches that have just become overdue here
+   * @returns the IDs of the watches whose alarms may have to change, and the watches that have just become overdue here
    */
   review(): { changed: string[]; overdue: Watch[] } {
     const changed: string[] = []
@@ -174,10 +192,12 @@ export class WatchTable {
 
   #review(entry: Entry, watched: Watched): void {
     const { directory } = this.#o
-    const { program, watch, everyMs } = watched
+    const { program, address, watch, everyMs } = watched
     const isPaused = this.isPaused(program)
     if (isPaused) Object.assign(watch, noSilence)
-    entry.isCounting = !isPaused && this.isMonitoredHere(watched)
+    // An address that has never sent anything may be a spare.
+    const isSpare = address !== undefined && watch.version === 0
+    entry.isCounting = !isPaused && !isSpare && this.isMonitoredHere(watched)
     entry.wasOverdue = isOverdue(watch, everyMs)
     const remainingMs = toleratedMs(everyMs) + watch.excusedMs - watch.silentMs
     entry.reviewAt = entry.isCounting && !entry.wasOverdue ? this.#observedMs + remainingMs : Infinity

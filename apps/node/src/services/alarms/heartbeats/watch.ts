@@ -21,7 +21,8 @@ const amount = z
 
 /** A node's knowledge of a program's last beat. It is sent between nodes, and stored. */
 export const watchSchema = z.object({
-  program: z.string().max(40),
+  /** See `watchId`. */
+  program: z.string().max(100),
   /** Of the setting under which the silence was counted. */
   setAt: amount,
   /** Orders the beats: a timestamp that never decreases. */
@@ -39,6 +40,15 @@ export const watchSchema = z.object({
   succeededAt: amount.int().optional(),
 })
 export type Watch = z.infer<typeof watchSchema>
+
+/** The watch of a whole program has the program's ID. */
+export const watchId = (programId: string, address?: string): string =>
+  address === undefined ? programId : `${programId} ${address}`
+
+export function parseWatchId(id: string): { programId: string; address: string | undefined } {
+  const [programId = '', address] = id.split(' ')
+  return { programId, address }
+}
 
 export const noSilence = { silentMs: 0, excusedMs: 0 } as const
 

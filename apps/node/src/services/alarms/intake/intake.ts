@@ -229,8 +229,7 @@ export class Intake implements Part {
     const take: ProtocolIntake['take'] = async (alarm, address) => {
       const entry = identify(address, alarm.isWill)
       if (entry === undefined) return false
-      const { program, token } = entry
-      if (token && this.#hasToken(entry)) this.#o.use.used(token)
+      const { program } = entry
       this.activity.received(senderAt(address), program.name)
       return await this.submitter.fromDevice(alarm, program, senderAt(address))
     }
@@ -255,10 +254,13 @@ export class Intake implements Part {
       )
   }
 
-  /** Any input is a beat, even if it is not posted. Without a valid token, the device's alarms would not arrive either. */
+  /** Any input is a beat and a use of the token, even if it is not posted. Without a valid token, the device's alarms would not arrive either. */
   #heardFrom(address: string): DeviceProgram | undefined {
     const entry = this.#entryAt(address)
-    if (entry && this.#hasToken(entry)) this.#o.heartbeats.heard(entry.program.id)
+    if (entry?.token && this.#hasToken(entry)) {
+      this.#o.heartbeats.heard(entry.program.id, address)
+      this.#o.use.used(entry.token)
+    }
     return entry
   }
 

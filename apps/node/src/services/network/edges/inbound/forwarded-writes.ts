@@ -2,7 +2,7 @@ import { writtenDigest } from '@holdfast/api/client/signed'
 import { refusalOf } from '@holdfast/api/contract/access'
 import { dutyNoticeKind } from '@holdfast/api/contract/duty-notices'
 import { HoldfastError, isTransient, textOfError } from '@holdfast/api/contract/errors'
-import { heartbeatAlarmKey, heartbeatFailureKey } from '@holdfast/api/contract/heartbeats'
+import { heartbeatFailureKey } from '@holdfast/api/contract/heartbeats'
 import { operations } from '@holdfast/api/contract/operations'
 import { type SessionProof, unknownWriter, type Writer } from '../../../../edge/link/protocol.ts'
 import type { Log } from '../../../../log/log.ts'
@@ -19,6 +19,7 @@ import type {
   SessionRecord,
 } from '../../../../state/directory.ts'
 import { retentionDaysOf } from '../../../../state/facility-settings.ts'
+import { silenceKeys } from '../../../../state/heartbeat-addresses.ts'
 import { isProvisional } from '../../../../state/keys.ts'
 import { deviceSession } from '../../../../state/newest-token.ts'
 import { nodeTextData } from '../../../../state/node-text-data.ts'
@@ -477,16 +478,12 @@ const isAlarm = ({ name }: Operation, { can }: PersonRecord): boolean =>
   name === 'send' && (can?.includes('device') ?? false)
 
 /** A site posts it while the program is silent, so there is no token to present. */
-const isHeartbeatAlarm = (
-  { name, data }: Operation,
-  { id, status }: PersonRecord,
-  directory: Directory,
-): boolean =>
+const isHeartbeatAlarm = ({ name, data }: Operation, program: PersonRecord, directory: Directory): boolean =>
   name === 'send' &&
-  (data?.alarmKey === heartbeatAlarmKey || data?.alarmKey === heartbeatFailureKey) &&
-  status === 'active' &&
-  directory.sources.get(id).heartbeatEveryMs !== null &&
-  directory.sessionsOf(id).length > 0
+  [heartbeatFailureKey, ...silenceKeys(directory, program)].some((key) => key === data?.alarmKey) &&
+  program.status === 'active' &&
+  directory.sources.get(program.id).heartbeatEveryMs !== null &&
+  directory.sessionsOf(program.id).length > 0
 
 /** The ids of the author and the peer, if the edge node opened the channel during an outage. */
 const provisionalPair = (channelNo: number, writer: Writer | null): [string, string] | null =>
