@@ -6,12 +6,12 @@ test('a node serves its manual without a sign-in, with search', async ({ page, n
   await expect(page).toHaveTitle(/Holdfast \d+\.\d+\.\d+ manual/)
 
   await page.getByRole('button', { name: 'Search' }).click()
-  await page.getByRole('searchbox').fill('UPS syslog')
+  await page.getByRole('searchbox').fill('change a source')
   await page
-    .getByRole('link', { name: /Connect a UPS by syslog/ })
+    .getByRole('link', { name: /Change a source/ })
     .first()
     .click()
-  await expect(page).toHaveURL(`${node.url}/manual/operating/equipment#connect-a-ups-by-syslog`)
+  await expect(page).toHaveURL(`${node.url}/manual/operating/equipment#change-a-source`)
   await page.reload()
-  await expect(page.getByRole('heading', { name: /Connect a UPS by syslog/ })).toBeInViewport()
+  await expect(page.getByRole('heading', { name: /Change a source/ })).toBeInViewport()
 })
