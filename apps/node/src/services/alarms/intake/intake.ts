@@ -73,7 +73,7 @@ export interface IntakeOptions
   budgets: Pick<Budgets, 'waitMs' | 'spend' | 'note'>
   /** Told that a program's token is in use. */
   use: Pick<SessionUse, 'used'>
-  heartbeats: { heard(programId: string): void }
+  heartbeats: { heard(programId: string, address: string): void }
   snmpUsers: { of(programId: string): SnmpCredentials | null }
   clock: Pick<Clock, 'monotonic' | 'now'>
   logger: Logger
