@@ -40,6 +40,7 @@ export interface Played extends Step {
 export const peopleOf = ({ members = 'a', escalates }: Case): Person[] =>
   [...members, ...(escalates ? 'c' : '')] as Person[]
 
+const twinOf = (address: string): string => address.replace(/^127\.\d+/, '127.200')
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))
 
 export class CasePlayer {
@@ -53,6 +54,7 @@ export class CasePlayer {
   #role = ''
   #oldButtons: Buttons[] = []
   #stopBeats = () => {}
+  #twinBeats: NodeJS.Timeout | undefined
 
   constructor(subject: Case, cast: Cast) {
     this.subject = subject
@@ -66,11 +68,14 @@ export class CasePlayer {
     const channel = await this.#createChannel(name, members)
     const isDevice =
       beats === 'mqtt-ping' ||
+      this.subject.hasTwin ||
       steps.some(({ action }) => action.t === 'send' && action.inputs.some(isFromDevice))
     const { alarmRule = isDevice ? ringing() : null } = this.subject
     const { token, program } = await api.tokens.create.mutate({
       ...{ name, channels: [channel], ...(alarmRule && { alarmRule }) },
-      ...(isDevice ? { can: ['post', 'device'], networks: [address] } : { can: ['post'] }),
+      ...(isDevice
+        ? { can: ['post', 'device'], networks: this.subject.hasTwin ? [address, twinOf(address)] : [address] }
+        : { can: ['post'] }),
     })
     this.#source = { node, address, token, channel }
     this.#program = program.id
@@ -124,6 +129,7 @@ export class CasePlayer {
     if (this.subject.beats)
       await api.tokens.setHeartbeat.mutate({ program: this.#program, expectEveryMs: null })
     this.#stopBeats()
+    clearInterval(this.#twinBeats)
     if (this.#role) await api.duty.remove.mutate({ role: this.#role })
     for (const id of this.#channels) await api.channels.archive.mutate({ id })
   }
@@ -260,6 +266,10 @@ export class CasePlayer {
       if (socket) socket.write(pingPacket)
       else if (typeof beats === 'object') void send(this.#source, beats)
       else void request(this.#source, `${heartbeatPath}/${this.#source.token}`, '')
+    }
+    if (this.subject.hasTwin && typeof beats === 'object') {
+      const twin = { ...this.#source, address: twinOf(this.#source.address) }
+      this.#twinBeats ??= setInterval(() => void send(twin, beats), heartbeatMs.sent)
     }
     const timer = setInterval(beat, heartbeatMs.sent)
     beat()

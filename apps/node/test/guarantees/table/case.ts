@@ -77,6 +77,8 @@ export interface Case {
   presets?: string[]
   /** The source has a heartbeat of 10 s, and beats in this way until `stopBeats`. */
   beats?: 'url' | 'mqtt-ping' | Input
+  /** With an input as `beats`: a second machine sends it from the source's other address, and ignores `stopBeats`. */
+  hasTwin?: true
   steps: Step[]
 }
 

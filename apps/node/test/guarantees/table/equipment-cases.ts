@@ -207,6 +207,16 @@ export const equipmentCases: Case[] = [
     steps: [pause(30), ring('a', { t: 'stopBeats' }, 'offline')],
   },
   {
+    ...{ id: 'two_beats', title: '2 freezers share a source with a heartbeat, and 1 dies' },
+    ...{ beats: syslog('alive', 6), hasTwin: true, rules: [containing('alive', 'ignore')] },
+    steps: [
+      pause(30),
+      ring('a', { t: 'stopBeats' }, 'Heartbeat missing', { forS: 20 }),
+      acknowledge('a', { forS: 30 }),
+      quiet({ t: 'resumeBeats' }, { forS: 30 }),
+    ],
+  },
+  {
     ...{ id: 'rsyslog', title: 'a standing fault repeats after an unrelated notice' },
     rules: [containing('jam', 'ring', { repeats: true })],
     steps: [
