@@ -1,10 +1,9 @@
 /** The app sends nothing on a JSON stream, so the only proof of a delivery is the phone's TCP acknowledgement. */
 import type { Socket } from 'node:net'
-import { unmapped } from '../../platform/address-scope.ts'
 import { deadPeerLimits } from '../../platform/dead-peers.ts'
 import { Job } from '../../platform/jobs/job.ts'
 import { readTcpStates } from '../../platform/tcp-table.ts'
-import { clientAddress } from '../server/client-address.ts'
+import { isRelayed } from '../server/client-address.ts'
 
 const checkMs = 500
 /** Unanswered requests of 1 stream. */
@@ -20,9 +19,10 @@ export class TcpReceipts {
   confirm(socket: Socket, onConfirmed: () => void): boolean {
     const pending = this.#pending.getOrInsert(socket, [])
     if (pending.length === maxPending) return false
-    const isRelayed = clientAddress(socket) !== unmapped(socket.remoteAddress ?? '')
     pending.push(
-      isRelayed ? () => setTimeout(() => socket.destroyed || onConfirmed(), relayedMs).unref() : onConfirmed,
+      isRelayed(socket)
+        ? () => setTimeout(() => socket.destroyed || onConfirmed(), relayedMs).unref()
+        : onConfirmed,
     )
     return true
   }

@@ -16,6 +16,9 @@ const told = new WeakMap<object, string>()
 /** Those that were told before the first byte: from there on the client itself speaks. */
 const handedOn = new WeakMap<object, string>()
 
+/** The TCP sockets that began with the header of a relay or proxy. */
+const relayed = new WeakSet<object>()
+
 /** Sockets of the other processes of this node, which say for whom they ask. */
 const ofThisNode = new WeakSet<object>()
 
@@ -32,6 +35,9 @@ export const tellAddress = (connection: Duplex, address: string): void => void t
 export function clientAddress(socket: Socket): string {
   return told.get(below(socket)) ?? unmapped(socket.remoteAddress ?? '')
 }
+
+/** Whether the TCP peer is a relay or proxy that forwards the client's bytes. */
+export const isRelayed = (socket: Socket): boolean => relayed.has(below(socket))
 
 export interface ProxiesOptions {
   /** Proxies that are believed: addresses, and networks as `10.0.0.0/8`. */
@@ -77,6 +83,7 @@ export class Proxies {
       if (end > mostHeaderBytes) return void socket.destroy()
       const [header, rest] = [received.subarray(0, end), received.subarray(end)]
       if (isListed || isOfRelay(header, rest, keys)) handOn(socket, addressIn(header))
+      if (end > 0) relayed.add(socket)
       if (rest.length > 0) socket.unshift(rest)
       goOn()
     })
