@@ -5,6 +5,7 @@ import type { TestNode } from '../harness.ts'
 import type { Duty } from './duty.ts'
 import type { Random } from './random.ts'
 import type { RunContext } from './run-context.ts'
+import { raiseWithoutQuorum } from './scenarios.ts'
 import type { Senders } from './senders.ts'
 import { type Setup, type SetupName, site } from './setups.ts'
 import type { Staff } from './staff.ts'
@@ -88,10 +89,14 @@ const faults = {
     const restarts = await Promise.all(
       senders.filter((each) => each !== survivor).map((each) => kill(facility, each)),
     )
-    const end = recordOutage(run, { name: 'quorum', alert: 'quorum' })
-    await run.sleep(durationMs)
+    const end = recordOutage(run, { name: 'quorum', alert: 'quorum', survivor: survivor.endpoint.name })
+    const [{ stored }] = await Promise.all([
+      raiseWithoutQuorum(facility, survivor, random),
+      run.sleep(durationMs),
+    ])
     await Promise.all(restarts.map((restart) => restart()))
     end()
+    await stored
   },
   async 'link outage'(facility, random, durationMs) {
     const { run, setup } = facility

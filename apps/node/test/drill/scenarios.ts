@@ -1,6 +1,6 @@
 /** Sequences of alarms that are easy to hide, cut or lose. */
 import type { Random } from './random.ts'
-import type { RunContext } from './run-context.ts'
+import { graceMs, type RunContext } from './run-context.ts'
 import type { Behaviour, Text } from './script.ts'
 import type { Senders } from './senders.ts'
 import { site } from './setups.ts'
@@ -160,6 +160,25 @@ const scenarios: Record<string, Scenario> = {
       return send.person({ ...text(behaviour), channel: 'muster', from: 'all' })
     },
   },
+}
+
+/**
+ * A person raises an alarm at the only node that runs. Resolves when it is shown, or has waited so long that the checker notices.
+ * @returns the sender's wait, which ends when the alarm is stored
+ */
+export async function raiseWithoutQuorum(
+  { run, staff }: { run: RunContext; staff: Staff },
+  send: Senders,
+  random: Random,
+): Promise<{ stored: Promise<unknown> }> {
+  const text = staff.script.newText(random)
+  run.note(`${text.marker}: a person without a quorum at ${send.endpoint.name}`)
+  const stored = run.task(
+    'alarm without a quorum',
+    async () => void (await send.person({ ...text, channel: 'plant' })),
+  )
+  await run.waitFor(() => displaysOf(run, text).length > 0, 2 * graceMs)
+  return { stored }
 }
 
 /** Starts scenarios at even intervals until they add up to `count` alarms, and waits for their end. */

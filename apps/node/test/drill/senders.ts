@@ -9,7 +9,7 @@ import type { ChannelName, Endpoint, Setup } from './setups.ts'
 export const defaultTerms = { priority: 'urgent', withinMs: 20_000, from: 'any' } as const
 
 type Alarm = Text & { channel: ChannelName } & Partial<
-    Pick<Sent, 'priority' | 'withinMs' | 'from' | 'key' | 'edits'>
+    Pick<Sent, 'priority' | 'withinMs' | 'from' | 'key' | 'edits' | 'node'>
   >
 export type Senders = Awaited<ReturnType<typeof startSendersAt>>
 
@@ -81,7 +81,7 @@ async function startSendersAt(run: RunContext, { endpoints, channels }: Setup, e
 
     /** Sends Markdown, like the composer. @returns a function that edits the message */
     async person(alarm: Alarm) {
-      const sent = record(owner.name, alarm, 'refused')
+      const sent = record(owner.name, { ...alarm, node: endpoint.name }, 'refused')
       const { id, text, priority, withinMs, from } = sent
       const channel = channels[alarm.channel]
       const ack = { withinMs, from, ...(from === 'all' && { rollCall: true as const }) }

@@ -64,6 +64,12 @@ class Shift {
     this.add('outage', { name: 'link', place: 'ship', isDown: true, alert: 'site-disconnected' }, 100)
     return this.alert(alertAt, 'site-disconnected:ship')
   }
+  /** From before the leak is sent, for 1 minute. */
+  loseQuorum() {
+    this.add('outage', { name: 'quorum', survivor: 'n1', isDown: true }, 0.5)
+    this.add('outage', { name: 'quorum', survivor: 'n1', isDown: false }, 60)
+    return this
+  }
   alert(at: number, code: string) {
     this.add('alert', { code, channel: 'ops', isActive: true }, at)
     return this
@@ -122,6 +128,7 @@ const breaching: Record<Rule, Shift[]> = {
   ],
   'wrong-taker': [both().press(5).press(25, 'd2').end('acknowledged', { takenBy: 'bo' })],
   'recipient-not-rung': [rung().join(100, 'bo'), new Shift().show(50)],
+  'silent-without-quorum': [new Shift({ node: 'n1' }).loseQuorum().show(61)],
   'audience-not-rung': [
     onDuty().audience(100, ['bo']).show(140, { person: 'bo' }),
     onDuty().audience(100, ['bo']).show(101, { person: 'bo', text: '1 new alarm' }),
@@ -213,6 +220,7 @@ test.each([
   ['a ring at the end of a stated pause', new Shift().pause(90).show(115), { rung: 1 }],
   ['a handover', onDuty().audience(100, ['bo']).show(101, { person: 'bo' }), { rung: 1 }],
   ['a ring in place of a disconnected holder', onDuty().disconnect().show(31, { person: 'bo' }), { rung: 1 }],
+  ['a ring without a quorum', rung({ node: 'n1' }).loseQuorum(), { rung: 1 }],
   ['a reported outage', rung().outage(200).reachable(300), { rung: 1 }],
 ])('counts %s without a breach', (_, { ledger }, tally) => {
   expect(check(ledger)).toMatchObject({ breaches: [], tally })

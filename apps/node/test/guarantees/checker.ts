@@ -3,7 +3,7 @@ import { checkAudiences } from './audiences.ts'
 import { contains, type Fault, History, showsWhole } from './history.ts'
 import type { Entry, Ledger } from './ledger.ts'
 import { needlessRings } from './needless.ts'
-import { lastedAt, overlaps, type Period, subtract } from './periods.ts'
+import { intersect, lastedAt, overlaps, type Period, subtract } from './periods.ts'
 import { rank } from './states.ts'
 import { couldRing, isEscalated, outcomeOf, type Tally, tallyOf } from './tally.ts'
 
@@ -28,6 +28,7 @@ const guarantees = {
   'wrong-taker': 3,
   'recipient-not-rung': 4,
   'audience-not-rung': 4,
+  'silent-without-quorum': 4,
   'rung-on-standby': 4,
   'needless-ring': 4,
   'button-refused': 4,
@@ -62,7 +63,7 @@ export function check(
   const report = (rule: Rule, subject: string, detail: string) =>
     breaches.push({ guarantee: guarantees[rule], rule, subject, detail })
   for (const fault of history.faults) {
-    const findings = [content, delivery, deadline, help, finalState].flatMap((rules) => [
+    const findings = [content, delivery, withoutQuorum, deadline, help, finalState].flatMap((rules) => [
       ...rules(fault, history, { graceMs, skewMs }),
     ])
     for (const [rule, detail] of new Map(findings.reverse()))
@@ -172,6 +173,26 @@ function* delivery(fault: Fault, history: History, { graceMs }: CheckOptions): F
     if (isEntitled && isAlone && !overlaps(outages, display.at - graceMs, at))
       yield ['button-refused', `${display.person} could not acknowledge the current text at ${at}`]
   }
+}
+
+/** A node without a quorum must ring a person's alarm. Its pagers reconnect now and then, so their connected times add up. */
+function* withoutQuorum(fault: Fault, history: History, { graceMs }: CheckOptions): Findings {
+  const { sent, displays } = fault
+  const outage = history.ledger.all('outage').findLast(({ at, survivor }) => survivor && at <= sent.at)
+  if (!outage?.isDown || outage.survivor !== sent.node) return
+  const periods = history.outages.find(({ name }) => name === outage.name)?.periods ?? []
+  const end = Math.min(periods.find(({ end }) => end > sent.at)?.end ?? 0, endOf(fault, history))
+  const isOwed = history.recipients(fault).some((recipient) =>
+    history.devices.some(({ person, periods }) => {
+      const connected = intersect(intersect(periods, recipient.periods), [{ start: sent.at, end }])
+      return (
+        person === recipient.person &&
+        connected.reduce((sum, each) => sum + each.end - each.start, 0) > graceMs
+      )
+    }),
+  )
+  if (isOwed && !displays.some(({ rings, at }) => rings && at <= end))
+    yield ['silent-without-quorum', `it rang nobody before the quorum returned at ${end}`]
 }
 
 /** An update or a return of an unanswered fault cannot postpone its deadline. */

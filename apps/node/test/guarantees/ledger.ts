@@ -29,6 +29,8 @@ export interface Sent {
   /** `nothing`: the protocol has no reply (syslog), so the sender relies on delivery. A refused alarm must ring too. */
   told: 'accepted' | 'nothing' | 'refused'
   place?: string | undefined
+  /** Of a person's message: the node to which the sender is connected. */
+  node?: string | undefined
 }
 
 /** A notification on a pager, or an alarm on a screen. */
@@ -91,7 +93,7 @@ interface Observations {
   device: { device: string; person: string; isConnected: boolean; place?: string | undefined }
   /**
    * The start or end of an outage: of the link to `place`, or else of the core. `alert` is the start of the alert code that it
-   * must raise. `isCrash`: it begins with a killed node.
+   * must raise. `isCrash`: it begins with a killed node. `survivor`: the only node that still runs, without a quorum.
    */
   outage: {
     name: string
@@ -99,6 +101,7 @@ interface Observations {
     place?: string | undefined
     alert?: string | undefined
     isCrash?: true
+    survivor?: string
   }
   /**
    * The node of a device that must fail over has failed. The device is excused for `lengthMs`, its stated pause. Its own
