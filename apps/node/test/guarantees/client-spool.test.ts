@@ -81,10 +81,14 @@ test('a client’s alarm is spooled, and then stored once or returned', { timeou
   const { alarm, events } = await time.run(
     owner.api.alarms.timeline.query({ channel, from: nurse.id, id: 'arrest' }),
   )
-  const timeOf = (event: string) => events.find((each) => each.event === event)?.at ?? Number.NaN
   expect(alarm.text).toBe('Cardiac arrest')
   expect(events.filter(({ event }) => event === 'escalated')).toHaveLength(1)
-  expect(timeOf('spooled')).toBeLessThan(timeOf('opened'))
+  expect(events).toContainEqual(expect.objectContaining({ event: 'spooled' }))
+  const { entries } = await time.run(owner.api.messages.page.query({ channel }))
+  const { at = 0, writtenAt = Infinity } = entries.find(({ id }) => id === 'arrest') ?? {}
+  expect(writtenAt).toBeLessThan(at)
+  // The chief's tab was rung by the step before that was stored.
+  expect(events.filter((each) => each.event === 'sent' && each.step === 1 && each.at < at)).not.toEqual([])
 
   isDiskFull = true
   await time.sleep(12_000)

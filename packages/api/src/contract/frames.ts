@@ -149,7 +149,7 @@ export interface Entry extends Summaries {
   deleted?: true
   /** What it carries; an edit entry has what its target carries now. */
   files?: FileView[]
-  /** When it was written, if that was during a link outage, or if it was imported after newer entries; `at` is then later. */
+  /** When it was written, if that was during an outage, or if it was imported after newer entries; `at` is then later. */
   writtenAt?: number
   /** Name of the edge node that it, or its newest change, came through after that was lost: it is not certain who wrote it. */
   lostNode?: string

@@ -33,5 +33,5 @@ export const importedText = (writtenAt: number | undefined): string =>
 /** When a message was written that was stored later. */
 export const writtenText = (writtenAt: number, storedAt: number): string =>
   dayKey(writtenAt) === dayKey(storedAt)
-    ? t`(written at ${{ time: clockTime(writtenAt) }}, during a link outage)`
-    : t`(written on ${{ date: fullTime(writtenAt) }}, during a link outage)`
+    ? t`(written at ${{ time: clockTime(writtenAt) }}, during an outage)`
+    : t`(written on ${{ date: fullTime(writtenAt) }}, during an outage)`

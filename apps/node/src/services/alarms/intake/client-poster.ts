@@ -13,12 +13,13 @@ import { operationOf } from '../../../state/operations/codec.ts'
 import type { Conversations } from '../../messaging/messages/conversations.ts'
 import type { Received } from './alarm.ts'
 import { historyLimits } from './history/entry.ts'
+import { noteAfterMs } from './message-fields.ts'
 import type { PostReportOptions } from './post-report.ts'
 
 export interface ClientPosterOptions extends Omit<PostReportOptions, 'messages'> {
   directory: Directory
   db: Database.Database
-  conversations: Pick<Conversations, 'perform'>
+  conversations: Pick<Conversations, 'perform' | 'sentBefore'>
   proposer: Pick<Proposer, 'propose'>
   folder: { readonly identity: { readonly nodeName: string } }
   isEdge: boolean
@@ -32,14 +33,15 @@ export async function postForClient(
   alarm: FromClient,
   isTemporary: (error: unknown) => boolean,
 ): Promise<void> {
-  const { db, timeline, isEdge } = options
-  const { programId: from, client, at } = alarm
-  const { id, ack } = client.frame
+  const { db, conversations, timeline, isEdge } = options
+  const { programId: from, program, client, at } = alarm
+  const { id, channel, ack } = client.frame
   // After a recovery, its sender decides whether it is posted.
   if (prepared(db, wasUndeliveredSql).get({ from, id }) !== undefined) return
   if (client.hasNewId && hasRetry(options, alarm)) return
   try {
-    await store(options, alarm)
+    // The sender's retry may have stored it at another node, while this one's disk is still full.
+    if (conversations.sentBefore(channel, program.no, id) === null) await store(options, alarm)
   } catch (error) {
     // An edge node cannot write to the list of undelivered messages.
     if (isTemporary(error) || isEdge) throw error
@@ -49,8 +51,8 @@ export async function postForClient(
 }
 
 function store(
-  { directory, conversations, isEdge }: ClientPosterOptions,
-  { program: { id: personId, no: personNo }, client: { frame, sessionId = '' } }: FromClient,
+  { directory, conversations, clock, isEdge }: ClientPosterOptions,
+  { program: { id: personId, no: personNo }, client: { frame, sessionId = '' }, receivedAt }: FromClient,
 ): Promise<void> {
   // The core checks the session of a message that an edge node has queued.
   if (!isEdge && !directory.sessions.has(sessionId))
@@ -59,8 +61,12 @@ function store(
       'Your session expired or was revoked while this message was queued. Resend it only if you wrote it.',
     )
   const by = { personNo, personId, sessionId, ownRead: new Map(), closed: false, edge: undefined }
+  const waitedMs = clock.monotonic() - receivedAt
+  // An old call for help must not look new.
+  const facts =
+    isEdge || waitedMs < noteAfterMs ? undefined : { writtenAt: Math.round(clock.now() - waitedMs) }
   return new Promise((resolve, reject) =>
-    conversations.perform(by, frame, (error) => (error === null ? resolve() : reject(error))),
+    conversations.perform(by, frame, (error) => (error === null ? resolve() : reject(error)), facts),
   )
 }
 

@@ -28,7 +28,7 @@ import { utcTime } from './alarm-text.ts'
 import { listedId } from './spool/unstored-list.ts'
 
 /** An alarm that has waited this long shows its time of receipt. */
-const noteAfterMs = 10_000
+export const noteAfterMs = 10_000
 
 export const outdatedNote = msg`This all-clear closes no alarm, because the fault may have returned after it.`
 

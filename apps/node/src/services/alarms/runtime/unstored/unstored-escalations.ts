@@ -10,7 +10,6 @@ import { type Alarm, timerOf } from '../../../../state/alarms/alarm.ts'
 import { ringsOnce } from '../../../../state/alarms/alarm-states.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import type { Presence } from '../../../devices/presence/presence.ts'
-import type { TimelineRecorder } from '../../timeline/recorder.ts'
 import type { AlarmAges } from '../alarm-ages.ts'
 import type { AlarmBoard, BoardAlarm } from '../alarm-board.ts'
 import { advanceSteps } from '../alarm-deadlines.ts'
@@ -28,7 +27,8 @@ export interface UnstoredEscalationsOptions {
   clock: Pick<Clock, 'now'>
   alarmAges: AlarmAges
   presence: Pick<Presence, 'isIsolated'>
-  timeline: Pick<TimelineRecorder, 'onStored'>
+  /** `onStored` moves the rings of an unstored alarm to a stored one. */
+  timeline: { onStored(id: string, storedId: string): void }
   liveAlarms: Pick<AlarmBoard, 'get' | 'open' | 'overlay' | 'refresh'>
 }
 
