@@ -69,6 +69,11 @@ test('a site plans a duty role, then hands over, silences and clears an alarm du
     await ana.getByRole('region', { name: 'Calendar' }).getByRole('listitem').last().click()
     await press(dialog, 'Add override')
     await press(dialog, 'Add Ben Dahl')
+    const start = dialog.locator('[type=datetime-local]').first()
+    const plannedStart = await start.inputValue()
+    await start.fill('2027-10-31T02:30')
+    await expect(dialog.getByRole('checkbox', { name: /occurs twice.*Use the second/ })).toBeVisible()
+    await start.fill(plannedStart)
     await dialog.getByRole('combobox', { name: 'Replaces' }).selectOption(manager.id)
     await expect(dialog).toContainText(/First change: .Ben Dahl. instead of .Ana Keller/)
     await press(dialog, 'Save')
@@ -119,6 +124,9 @@ test('a site plans a duty role, then hands over, silences and clears an alarm du
 
   await test.step('maintenance', async () => {
     await chooseAction(message(ana, 'Pump 3'), 'Start maintenance')
+    await expect(dialog.locator('datalist option')).toHaveCount(1)
+    await dialog.getByLabel('Alarm key').fill('pump-33')
+    await expect(dialog).toContainText('No recent fault has this key')
     await dialog.getByLabel('Alarm key').clear()
     await dialog.getByLabel('Reason').fill('New bearing')
     await press(dialog, 'Start maintenance')

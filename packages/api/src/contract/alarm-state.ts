@@ -87,7 +87,7 @@ export interface AlarmView extends AlarmRef {
   clearedBy?: AlarmActor
   /** Display name of the roll call's leader who has marked the user as safe. */
   seenSafeBy?: string
-  /** It lists the events of a maintenance silence. Its state is `cleared`, so it rings once and does not escalate. */
+  /** It lists the events of a maintenance silence. */
   summary?: true
   /** Of an escalation: the `alarmId` of its original, and whether it is about a request for help instead of the deadline. */
   escalates?: { id: string; isHelp: boolean }
@@ -116,6 +116,8 @@ export interface AlarmView extends AlarmRef {
   onDuty?: string[]
   /** The end of the maintenance silence or the delay during which the alarm neither rings nor escalates. */
   silencedUntil?: number
+  /** Of an escalation: the shelving or maintenance of its original that ends last. `by` is a display name. */
+  silence?: { id: string; by: string; reason: string; until: number; shelved?: true }
   /** Of an open alarm: the end of its delay. It waits for that if `silencedUntil` is the same time. */
   delayedUntil?: number
   /** With `ack.eachRole`: the channel's duty roles, each with the display name of the person who has answered for it. */

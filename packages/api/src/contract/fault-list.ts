@@ -23,8 +23,8 @@ export const faultLimits = {
 /** The latest alarm of a fault. For a user who can read only an escalation, it is that escalation, with the fault's `state`. */
 export interface FaultView extends AlarmView {
   faultState: FaultState
-  /** The silence that ends last. `by` is a display name. */
-  silence?: { id: string; by: string; reason: string; until: number; shelved?: true }
+  /** The silence that ends last, also of an alarm that is no escalation. */
+  silence?: NonNullable<AlarmView['silence']>
   /** How often the fault returned after an all-clear that nobody had acknowledged. */
   returns?: number
   /** The escalation that waits for the user's acknowledgement, if the alarm itself does not. */

@@ -2,7 +2,7 @@ import { type FaultState, type FaultView, faultStateOf } from '@holdfast/api/con
 import type { Alarm } from '../store/alarm.ts'
 
 /** An alarm, with the details that only the node's list has. */
-export type Fault = Alarm & Partial<Pick<FaultView, 'faultState' | 'silence' | 'returns' | 'escalation'>>
+export type Fault = Alarm & Partial<Pick<FaultView, 'faultState' | 'returns' | 'escalation'>>
 
 export const stateOfFault = (fault: Fault): FaultState =>
   fault.faultState ?? faultStateOf(fault.state, fault.silencedUntil !== undefined)

@@ -19,7 +19,7 @@ export const priorityNames: Record<Priority, string> = {
   normal: t`Normal priority`,
 }
 
-/** The silence that covers a fault. The reader of an escalation does not know that of its original. */
+/** The silence that covers a fault. Only an escalation and a row of the node's list name it themselves. */
 export function useSilenceOf({ silence, channel, silencedUntil }: Fault): Fault['silence'] {
   const silences = useSilences()
   return silence ?? silences.find((each) => each.channel === channel && each.until === silencedUntil)

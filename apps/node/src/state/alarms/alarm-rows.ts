@@ -284,12 +284,6 @@ export class AlarmRows implements AlarmSource {
     return this.#select(where, channelNo, from, until)
   }
 
-  /** The same for those that were taken or reported from this time on. */
-  takenSince(channelNo: number, from: number): Alarm[] {
-    const reported = this.#select("state = 'taken' AND channelNo = +? AND +reportedAt >= ?", channelNo, from)
-    return [...this.takenBetween(channelNo, from, Infinity), ...reported]
-  }
-
   /** The alarm that a stored message opened or joined. */
   ofMessage(channelNo: number, seq: number): Alarm | undefined {
     const at = (each: number) => this.#select('channelNo = ? AND seq = ?', channelNo, each)[0]

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { anna, facility, olga } from '../../../test/alarm-machine.ts'
 import { faultKeyOf } from '../alarms/alarm.ts'
 import { digestOf } from '../alarms/alarm-message.ts'
+import { AlarmRows } from '../alarms/alarm-rows.ts'
 import { idOf } from '../machine-fixture.ts'
 
 function setUp() {
@@ -61,4 +62,13 @@ test('the summaries of a maintenance keep every text and the shortest deadline, 
     ['ringing', 9, 60_000],
     ['ringing', 1, 60_000],
   ])
+})
+
+test('a shelved fault stays quiet after a restart, although its report may be a new beginning', () => {
+  const { silence, send, machine } = setUp()
+  send('Fan tripped')
+  silence('k')
+  machine.restart()
+  const { seq } = send('Fan tripped', { fault: { begins: true } })
+  expect(AlarmRows.of(machine.db).message(1, seq).data.silenced).toBe(true)
 })

@@ -216,6 +216,7 @@ export class CasePlayer {
       case 'raise': {
         const ack = {
           ...deadline(action.deadlineS ?? 600),
+          ...(action.isForEveryone && { from: 'all' }),
           ...(action.rollCall && { withinMs: 20_000, from: 'all', rollCall: true }),
         }
         return await this.#perform(this.#account(action.by), {

@@ -24,7 +24,7 @@ export type Action =
   /** Without a signal, the pager's packets are dropped and its connection stays open. */
   | { t: 'loseSignal' | 'regainSignal'; by: Person }
   /** `deadlineS: null` sends an urgent message instead. */
-  | { t: 'raise'; by: Person; text: string; rollCall?: true; deadlineS?: number | null }
+  | { t: 'raise'; by: Person; text: string; rollCall?: true; isForEveryone?: true; deadlineS?: number | null }
   /** The button of an alarm that is not yet stored. */
   | { t: 'silencePager'; by: Person }
   | { t: 'shelve' | 'shelveTaken' | 'override'; by: Person; forS: number }

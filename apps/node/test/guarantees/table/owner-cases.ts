@@ -167,6 +167,10 @@ const many = (count: number, text: string, severity: number) =>
 
 const callCases: Case[] = [
   {
+    ...{ id: 'staff', title: 'a nurse calls a team in which everyone must acknowledge', members: 'ab' },
+    steps: [ring('b', { t: 'raise', by: 'a', text: 'Cardiac arrest, bed 4', isForEveryone: true }, 'bed 4')],
+  },
+  {
     ...{
       id: 'heartbeat',
       title: 'a logger that reports by mail falls silent',

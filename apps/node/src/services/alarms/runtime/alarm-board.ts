@@ -26,6 +26,7 @@ import type { AlarmAges } from './alarm-ages.ts'
 import { timersOf } from './alarm-deadlines.ts'
 import { Audiences } from './audiences.ts'
 import type { BoardAlarm } from './board-alarm.ts'
+import { originalSilence } from './list/original-silence.ts'
 import { concernsAlarms, QueuedAlarms, type QueuedAlarmsOptions } from './queued-alarms.ts'
 import { reopenTime } from './reopening/reopen-time.ts'
 import { AlarmRouter, type AlarmRouterOptions, type Routing, routingFields } from './routing/alarm-router.ts'
@@ -245,6 +246,7 @@ export class AlarmBoard {
       ...routingFields(directory, current.routing, personNo),
       ...clearingFields(directory, current, personNo),
       ...shelvingFields(directory, alarm, personNo),
+      ...originalSilence(this.#o, this.#overlay, alarm),
       mine: recipients.has(personNo) ? answer : null,
       canManage: mayManage(directory, alarm, personNo),
     } as const

@@ -37,6 +37,7 @@ import { AlarmHealth } from './health/alarm-health.ts'
 import { helpEvents, helpTimes } from './help-times.ts'
 import { FaultIndex } from './list/fault-index.ts'
 import { FaultList } from './list/fault-list.ts'
+import { originalSilence } from './list/original-silence.ts'
 import { isTakenFault, type ReopenOptions, reopenTime } from './reopening/reopen-time.ts'
 import { everyone, type Routing, rings, routingFields } from './routing/alarm-router.ts'
 import type { UnstoredAlarms } from './unstored/unstored-alarms.ts'
@@ -242,6 +243,7 @@ export class AlarmQueries implements Part, AlarmsApi {
       ...routingFields(directory, this.#routingOf(alarm), personNo),
       ...clearingFields(directory, { alarm, reopensAt: reopenTime(this.#o, this.#source, alarm) }, personNo),
       ...shelvingFields(directory, alarm, personNo),
+      ...originalSilence(this.#o, this.#source, alarm),
       mine: this.#answerOf(alarm, personNo),
       canManage: mayManage(directory, alarm, personNo),
     }

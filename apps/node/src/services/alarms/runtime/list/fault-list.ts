@@ -19,6 +19,7 @@ import { type FaultFilter, type FaultFilterOptions, FaultFilters } from './fault
 import { readHistory } from './fault-history.ts'
 import type { ActiveFault, FaultIndex } from './fault-index.ts'
 import { faultNames } from './fault-names.ts'
+import { silenceFields } from './original-silence.ts'
 
 type FaultListOptions = FaultFilterOptions & { db: Database.Database }
 
@@ -143,19 +144,11 @@ export class FaultList {
       .filter((each) => each.escalatedHelp === null && reader.mayRead(each))
       .map(reader.view)
       .findLast(({ mine }) => mine === 'waiting')
-    const by = directory.people.get(silence?.by ?? '')?.displayName ?? ''
-    // The silence of another channel is not the reader's to see.
-    const isOwn = silence !== undefined && alarm.escalates === null
     return {
       ...view,
       faultState,
       ...(!isWaiting(alarm) && { state: 'taken' }),
-      ...(isOwn && {
-        silence: {
-          ...{ id: silence.id, by, reason: silence.reason, until: silence.until },
-          ...(silence.shelved && { shelved: true }),
-        },
-      }),
+      ...(silence && alarm.escalates === null && silenceFields(directory, silence)),
       ...(escalation && { escalation }),
     }
   }
