@@ -1,3 +1,5 @@
+import { decodeText } from '@holdfast/api/client/text-file'
+
 const derSequenceTag = 0x30
 const certificateBlock = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
 
@@ -6,9 +8,7 @@ const certificateBlock = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE--
  * dropped, so that a private key in the same file never leaves the browser.
  */
 export function certificatesAsPem(bytes: Uint8Array): string | null {
-  const blocks = new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8')
-    .decode(bytes)
-    .match(certificateBlock)
+  const blocks = decodeText(bytes).text.match(certificateBlock)
   if (blocks !== null) return blocks.join('\n').replaceAll('\r', '')
   // A certificate is a SEQUENCE that starts with a SEQUENCE. Keys, PKCS #7 and PKCS #12 start with other types.
   const lengthBytes = (bytes[1] ?? 0) - 0x80

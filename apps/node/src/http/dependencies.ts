@@ -137,7 +137,7 @@ export interface HttpDependencies {
   /** Absent in a worker process: the main process serves pagers. */
   pagerFeed?: PagerFeed
   /** Absent in a worker process and at a gateway, which have no spool. */
-  submitter?: Pick<Submitter, 'submit'>
+  submitter?: Pick<Submitter, 'submit' | 'traitsOf'>
   /** Absent where `submitter` is. */
   heartbeatAlarms?: Pick<HeartbeatAlarms, 'canRing' | 'failed' | 'succeeded'>
   /** An edge node's file cache. */

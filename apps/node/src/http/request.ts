@@ -116,9 +116,7 @@ export function decodePath(path: string): string {
   }
 }
 
-export const discardedBody = Buffer.alloc(0)
-
-/** The whole body, or `discardedBody` if it exceeds `keptBytes`. @throws HoldfastError what `tooLarge` gives */
+/** The first `keptBytes` of the body. @throws HoldfastError what `tooLarge` gives */
 export async function readBody(
   request: IncomingMessage,
   { maxBytes, tooLarge }: { maxBytes: number; tooLarge: () => HoldfastError },
@@ -128,9 +126,9 @@ export async function readBody(
   let bytes = 0
   // A refusal in the middle still has to be answered.
   for await (const chunk of request.iterator({ destroyOnReturn: false })) {
+    if (bytes < keptBytes) chunks.push(chunk as Buffer)
     bytes += (chunk as Buffer).length
     if (bytes > maxBytes) throw tooLarge()
-    if (bytes <= keptBytes) chunks.push(chunk as Buffer)
   }
-  return bytes > keptBytes ? discardedBody : Buffer.concat(chunks)
+  return Buffer.concat(chunks, Math.min(bytes, keptBytes))
 }

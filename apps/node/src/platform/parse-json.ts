@@ -1,5 +1,6 @@
 import { isTooDeep } from '@holdfast/api/contract/json-depth'
 import { limits } from '@holdfast/api/contract/limits'
+import { msg } from '@holdfast/api/contract/node-text'
 
 /** Parses a text from outside; undefined if it is not JSON, or is nested deeper than `limits.jsonDepth`. */
 export function parseJson(text: string): unknown {
@@ -39,4 +40,35 @@ export function flattenDeepJson(text: string): string {
     }
   }
   return flat + text.slice(copiedTo)
+}
+
+export type Reviver = (name: string, value: unknown, context?: { source?: string }) => unknown
+
+export const invalidJsonNote = msg`The input is not valid JSON, so its fields were not read.`
+
+/**
+ * Parses JSON from equipment, for every protocol; undefined if it is not JSON. It also accepts raw line breaks and tabs in strings
+ * (shell scripts), trailing commas (templates), and NaN and Infinity (Python), which become strings.
+ */
+export function readJson(source: string, reviver?: Reviver): unknown {
+  const parse = (json: string): unknown => {
+    try {
+      return JSON.parse(json, reviver)
+    } catch {
+      return undefined
+    }
+  }
+  const text = flattenDeepJson(source)
+  const value = parse(text)
+  return value === undefined ? parse(repaired(text)) : value
+}
+
+function repaired(text: string): string {
+  let isInString = false
+  return text.replace(/\\.|["\n\r\t]|NaN|-?Infinity|,(?=\s*[\]}])/g, (token) => {
+    if (token === '"') isInString = !isInString
+    if (isInString) return token < ' ' ? JSON.stringify(token).slice(1, -1) : token
+    if (token === ',') return ''
+    return /NaN|Infinity/.test(token) ? `"${token}"` : token
+  })
 }

@@ -1,5 +1,7 @@
 /** Text of files that people bring, whichever program saved them. */
 
+import { encodingOfMark } from '../contract/encodings.ts'
+
 export type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be' | 'windows-1252'
 
 export interface DecodedText {
@@ -31,8 +33,8 @@ export function decodeText(bytes: Uint8Array, { isBeginning = false } = {}): Dec
 
 /** By the byte order mark, or by the zeros of which half of the text consists where it is Latin. */
 function utf16Of(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | null {
-  if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'utf-16le'
-  if (bytes[0] === 0xfe && bytes[1] === 0xff) return 'utf-16be'
+  const marked = encodingOfMark(bytes)
+  if (marked !== undefined) return marked === 'utf-8' ? null : marked
   const zeros = [0, 0]
   const looked = bytes.subarray(0, lookedAtBytes)
   looked.forEach((byte, index) => {

@@ -1,5 +1,6 @@
 /** The rules that decide what a source's input does. docs/concepts/ringing.md explains them to staff. */
 import * as z from 'zod'
+import { encodingOfLabel } from './encodings.ts'
 import { limits } from './limits.ts'
 import { idSchema, lineSchema, priorities, prioritySchema } from './names.ts'
 import { ackRequestSchema } from './operations.ts'
@@ -136,7 +137,14 @@ export const sourceSettings = z.object({
   /** Syslog below warning is ignored, unless a rule matches it. Absent: this holds while the source has no alarm rule. */
   isLog: z.boolean().optional(),
   /** The encoding of input that declares none, as a label of the WHATWG Encoding Standard. Default: UTF-8. */
-  encoding: z.string().max(40).optional(),
+  encoding: z
+    .string()
+    .max(40)
+    .refine(
+      (label) => encodingOfLabel(label) !== undefined,
+      'Use the name of an encoding, such as utf-8, windows-1252 or shift_jis.',
+    )
+    .optional(),
   examples: z
     .array(sourceExample)
     .max(sourceRuleLimits.examples, `A source can have at most ${sourceRuleLimits.examples} examples.`)

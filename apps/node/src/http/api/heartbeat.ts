@@ -4,6 +4,8 @@
  */
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import { heartbeatPath } from '@holdfast/api/contract/heartbeats'
+import { redactText } from '../../platform/credentials/redact-text.ts'
+import { charsetOf, Decoder } from '../../platform/decoder.ts'
 import { cleanText } from '../../services/alarms/intake/alarm-text.ts'
 import type { Credentials, HttpDependencies } from '../dependencies.ts'
 import { keptOut } from '../errors.ts'
@@ -11,7 +13,7 @@ import type { Admission } from '../limits/admission.ts'
 import type { Routed } from '../proxy/onward.ts'
 import { decodePath, headerToken, originOf, queryOf } from '../request.ts'
 import { methodAllowed } from '../server/answers.ts'
-import { bodyLimit } from './hooks.ts'
+import { bodyLimit, sourceOf } from './hooks.ts'
 import { answerCall } from './plain-call.ts'
 
 /** A body above the usual limit is discarded up to this size, so that a long log cannot keep its failure out. */
@@ -63,7 +65,7 @@ export async function handleHeartbeat(
     isLocal: ({ personId }) => alarms?.canRing(personId) ?? false,
     isUrgent: async () => true,
     ...bodyLimit(request),
-    maxDiscardedBytes,
+    maxDiscardedBytes: () => maxDiscardedBytes,
     caller: async () => {
       const closed = dependencies.closed()
       if (closed !== null) throw keptOut(closed)
@@ -90,14 +92,16 @@ export async function handleHeartbeat(
       const isSpooled = errorStatus[code] >= 500 && caller !== null && alarms?.canRing(caller.personId)
       if (isFailure && token && !isSpooled) refusedPosts?.refused(token, code, originOf(request).remote)
     },
-    work: async (caller, body) => {
+    work: async (caller, body, isCut) => {
       // The token may have been revoked while the body came.
       const lapse = dependencies.lapseOf(caller)
       if (lapse !== null) throw lapse
       if (ping?.signal === 'success') await alarms?.succeeded(caller)
       if (!isFailure) return { ok: true }
       if (alarms === undefined) throw new HoldfastError('no-quorum', 'This gateway cannot reach the core.')
-      const message = cleanText(`${query.get('msg') ?? ''}\n${body.toString()}`)
+      const { encoding } = sourceOf(dependencies, caller)
+      const log = isCut ? '' : new Decoder(encoding).text(body, charsetOf(request.headers['content-type']))
+      const message = redactText(cleanText(`${query.get('msg') ?? ''}\n${log}`))
       await alarms.failed(caller, { exitStatus: ping.exitStatus, message })
       refusedPosts?.accepted(caller.personId)
       return { ok: true }

@@ -12,23 +12,29 @@ import { refusalOf } from '@holdfast/api/contract/access'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
+import type { SourceTraits } from '../../services/alarms/intake/source-traits.ts'
 import type { Receipt, Submission } from '../../services/alarms/intake/submit.ts'
 import { signatureHeader } from '../../services/messaging/tokens/webhook-client.ts'
 import type { HttpDependencies } from '../dependencies.ts'
 import { keptOut } from '../errors.ts'
+import { asksToRing } from '../hook-formats/alarm-options.ts'
 import { gotifyAnswer } from '../hook-formats/gotify.ts'
 import { submissionOf } from '../hook-formats/hook-report.ts'
-import { type HookMessage, hookMessage } from '../hook-formats/message.ts'
+import { type HookMessage, type HookRequest, hookMessage } from '../hook-formats/message.ts'
+import { hasAckField, isInvalidRequest, unreadableMessage } from '../hook-formats/unreadable.ts'
 import type { Admission } from '../limits/admission.ts'
 import type { Routed } from '../proxy/onward.ts'
 import { originOf, queryOf } from '../request.ts'
 import { methodAllowed } from '../server/answers.ts'
-import { type HookAddress, hookAddressOf } from './hook-address.ts'
+import { hookAddressOf } from './hook-address.ts'
 import type { HookRefusals } from './hook-refusals.ts'
 import { answerCall, type PlainCall } from './plain-call.ts'
 import { localPosts, urgentPosts } from './site-posts.ts'
 
 export const hooksPrefix = '/hooks/'
+
+/** A larger body is refused from every source. It is the default limit of an ntfy server. */
+export const maxUnreadBytes = 15 * 1024 * 1024
 
 export async function handleHook(
   dependencies: HttpDependencies,
@@ -45,20 +51,47 @@ export async function handleHook(
       { code: 'bad-method', message: `Use POST, not ${request.method}.` },
       isProbe(request) ? null : token,
     )
+  const hookRequest = (bytes: Buffer): HookRequest => ({
+    ...address,
+    contentType: request.headers['content-type'],
+    bytes,
+  })
+  const rings = (caller: Caller) =>
+    asksToRing(address.query.get('ack')) || sourceOf(dependencies, caller).rings
+  const limit = bodyLimit(request)
   await answerCall(admission, {
     request,
     response,
     onward,
     isLocal: localPosts(dependencies, () => [channel]),
-    isUrgent: urgentPosts(dependencies, async (bytes) => [(await messageOf(request, address, bytes)).post]),
-    ...bodyLimit(request),
+    isUrgent: urgentPosts(dependencies, async (bytes) => [
+      (await messageOf(request, hookRequest(bytes))).post,
+    ]),
+    ...limit,
+    maxDiscardedBytes: (caller) => (rings(caller) ? maxUnreadBytes : -1),
     caller: () => postingProgram(dependencies, request, token),
     refused: (caller, error) => refusals.log(request, caller, error, token),
     ...(address.isGotify && { errorAnswer: gotifyError }),
-    work: async (caller, bytes) => {
-      const message = await messageOf(request, address, bytes)
-      const answer = await postMessage(dependencies, message, caller, token ?? '')
-      return message.gotify === undefined ? answer : gotifyAnswer(answer, message.gotify)
+    work: async (caller, bytes, isCut) => {
+      const hook = { ...hookRequest(bytes), encoding: sourceOf(dependencies, caller).encoding }
+      const answerTo = async (message: HookMessage) => {
+        const answer = await postMessage(dependencies, message, caller, token ?? '')
+        return message.gotify === undefined ? answer : gotifyAnswer(answer, message.gotify)
+      }
+      let post: HookMessage['post'] | undefined
+      try {
+        if (isCut) throw limit.tooLarge()
+        const message = await messageOf(request, hook)
+        post = message.post
+        return await answerTo(message)
+      } catch (error) {
+        const isMissing =
+          error instanceof HoldfastError &&
+          error.code === 'not-found' &&
+          (post?.reply ?? post?.files) !== undefined
+        if (!(isInvalidRequest(error) || isMissing) || !(rings(caller) || hasAckField(hook))) throw error
+        return await answerTo(await unreadableMessage(hook, error as HoldfastError))
+      }
     },
   })
 }
@@ -160,12 +193,15 @@ export function bodyLimit({ headers }: IncomingMessage): Pick<PlainCall, 'maxByt
   }
 }
 
-function messageOf(request: IncomingMessage, address: HookAddress, bytes: Buffer): Promise<HookMessage> {
-  const { headers } = request
+function messageOf({ headers }: IncomingMessage, hook: HookRequest): Promise<HookMessage> {
   if (/^(gzip|deflate|br|zstd)$/i.test(headers['content-encoding'] ?? ''))
     throw new HoldfastError(
       'bad-request',
       'Compressed bodies are not supported. Turn off compression in the sender.',
     )
-  return hookMessage({ ...address, contentType: headers['content-type'], bytes })
+  return hookMessage(hook)
 }
+
+/** A gateway has no sources. It forwards their requests. */
+export const sourceOf = ({ submitter }: HttpDependencies, { personId }: Caller): SourceTraits =>
+  submitter?.traitsOf(personId) ?? { rings: false }

@@ -7,21 +7,24 @@ import type { IncomingMessage } from 'node:http'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import type { HttpDependencies } from '../dependencies.ts'
 import { submissionOf } from '../hook-formats/hook-report.ts'
-import { hasTextBesideBody, ntfyPublication, PublishError, topicIn } from '../hook-formats/ntfy.ts'
+import {
+  asksForAck,
+  hasTextBesideBody,
+  ntfyPublication,
+  PublishError,
+  topicIn,
+} from '../hook-formats/ntfy.ts'
 import type { Admission } from '../limits/admission.ts'
 import { httpBounds } from '../limits/bounds.ts'
 import { onwardOf } from '../proxy/onward.ts'
 import type { Exchange } from '../proxy/upstream.ts'
-import { discardedBody, queryOf } from '../request.ts'
+import { queryOf } from '../request.ts'
 import { isForeign } from '../server/other-pages.ts'
 import { gotifyKeyHeader } from './hook-address.ts'
 import type { HookRefusals } from './hook-refusals.ts'
-import { bodyLimit, hooksPrefix, postingProgram, submitAs } from './hooks.ts'
+import { bodyLimit, hooksPrefix, maxUnreadBytes, postingProgram, sourceOf, submitAs } from './hooks.ts'
 import { answerCall } from './plain-call.ts'
 import { localPosts, urgentPosts } from './site-posts.ts'
-
-/** The default limit of an ntfy server. */
-const maxFileBytes = 15 * 1024 * 1024
 
 const gotifyAdvice = "A Gotify sender needs the webhook's URL, https://NODE/hooks/CHANNEL, as its server URL."
 
@@ -74,18 +77,25 @@ export async function handlePublish(
       return postingProgram(dependencies, request, token)
     },
     refused: (caller, error) => refusals.log(request, caller, error, token),
-    ...(topic !== null && hasTextBesideBody(parameters) && { maxDiscardedBytes: maxFileBytes }),
+    maxDiscardedBytes: (caller) =>
+      (topic !== null && hasTextBesideBody(parameters)) ||
+      asksForAck(parameters) ||
+      sourceOf(dependencies, caller).rings
+        ? maxUnreadBytes
+        : -1,
     errorAnswer: (error) =>
       errorAnswer(
         topic === 'message' && isFromGotifySender(request)
           ? new HoldfastError(error.code, `${error.message} ${gotifyAdvice}`)
           : error,
       ),
-    work: async (caller, bytes) => {
+    work: async (caller, bytes, isCut) => {
       const { post, facts, echo } = ntfyPublication({
         topic,
-        bytes: bytes === discardedBody ? null : bytes,
+        bytes,
+        isCut,
         ...parameters,
+        ...sourceOf(dependencies, caller),
       })
       const { id: defaultId, ...submission } = submissionOf(post, facts)
       const { id, at } = await submitAs(dependencies, { ...submission, defaultId, protocol: 'ntfy' }, caller)

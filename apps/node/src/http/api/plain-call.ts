@@ -6,11 +6,12 @@ import { isUtf8 } from 'node:buffer'
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
+import { limits } from '@holdfast/api/contract/limits'
 import type { Admission } from '../limits/admission.ts'
 import { answerEarly } from '../limits/unread-bodies.ts'
 import { handOn } from '../proxy/onward.ts'
 import type { Onward } from '../proxy/upstream.ts'
-import { discardedBody, readBody } from '../request.ts'
+import { readBody } from '../request.ts'
 import { answerJson, sayWhen } from '../server/answers.ts'
 import type { IsLocal, IsUrgent } from './site-posts.ts'
 
@@ -24,11 +25,11 @@ export interface PlainCall {
   maxBytes: number
   /** The refusal of a body that is over it. */
   tooLarge: () => HoldfastError
-  /** A body above `maxBytes` is discarded instead of refused, up to this size. `work` then gets `discardedBody`. */
-  maxDiscardedBytes?: number
+  /** A body above `maxBytes` is cut instead of refused, up to this size. `work` then gets its start, and `isCut`. */
+  maxDiscardedBytes?: (caller: Caller) => number
   /** @throws HoldfastError why there is no caller */
   caller: () => Promise<Caller>
-  work: (caller: Caller, body: Buffer) => Promise<object>
+  work: (caller: Caller, body: Buffer, isCut?: boolean) => Promise<object>
   /** Called for each refusal by this process. */
   refused?: (caller: Caller | null, error: HoldfastError) => void
   /** For a protocol with its own error format. */
@@ -48,14 +49,12 @@ export async function answerCall(admission: Admission, call: PlainCall): Promise
     admission.takeCalls(request, response, { caller, calls: 1, bodyBytes: isRead ? bytes : 0 })
     const isRefused = found instanceof HoldfastError
     if (isRefused && !onward?.judges(found)) throw found
-    const { maxDiscardedBytes = -1 } = call
-    if (caller && bytes <= maxDiscardedBytes && (!onward || call.isLocal?.(caller, discardedBody))) {
-      const body = await readBody(
-        request,
-        { ...call, maxBytes: maxDiscardedBytes },
-        isTooLarge ? 0 : maxBytes,
-      )
-      return answerJson(response, await call.work(caller, body))
+    const mayBeTooLarge = isTooLarge || request.headers['content-length'] === undefined
+    const maxDiscardedBytes = (mayBeTooLarge && caller && call.maxDiscardedBytes?.(caller)) || -1
+    if (caller && bytes <= maxDiscardedBytes && (!onward || call.isLocal?.(caller, Buffer.alloc(0)))) {
+      const keptBytes = isTooLarge ? limits.bodyBytes : maxBytes
+      const body = await readBody(request, { ...call, maxBytes: maxDiscardedBytes }, keptBytes + 1)
+      return answerJson(response, await call.work(caller, body, body.length > keptBytes))
     }
     if (isTooLarge) throw call.tooLarge()
     const body = (call.isLocal || call.isUrgent) && caller?.can ? await readBody(request, call) : undefined

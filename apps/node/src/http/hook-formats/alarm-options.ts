@@ -6,6 +6,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import type { MessagePost } from '@holdfast/api/contract/messages'
 import { ackRequestSchema } from '@holdfast/api/contract/operations'
+import { defaultDeadlineMs } from '@holdfast/api/contract/source-rules'
 import { type Fields, isFields, type Notification, textIn } from './notification.ts'
 
 export const alarmOptionNames = ['ack', 'ackFrom', 'rollCall', 'key', 'occurrence', 'clear'] as const
@@ -85,6 +86,18 @@ export function areValidAlarmOptions(options: Fields): boolean {
     return false
   }
 }
+
+/** The options without those that `alarmFieldsOf` refuses. An invalid deadline still asks for acknowledgement, with the default one. */
+export function usableAlarmOptions(options: Fields): Fields {
+  const { ack, ackFrom, clear, ...others } = options
+  const asked = [{ ack, ackFrom }, { ack }, { ack: defaultDeadline, ackFrom }, { ack: defaultDeadline }]
+  const usable = { ...others, ...(asksToRing(ack) && asked.find((each) => validAck({ ...others, ...each }))) }
+  return alarmOptionsIn(areValidAlarmOptions({ ...usable, clear }) ? { ...usable, clear } : usable)
+}
+
+const defaultDeadline = `${defaultDeadlineMs / 1000}s`
+
+export const asksToRing = (ack: unknown): boolean => isFields(ack) || !/^(false|no|0|)$/i.test(textIn(ack))
 
 function ackOf({ ack, ackFrom = 'any', rollCall }: Fields): AckRequest {
   const terms: Fields = isFields(ack) ? ack : { withinMs: parseDeadline(textIn(ack)) }

@@ -2,12 +2,12 @@
 
 import { isUtf8 } from 'node:buffer'
 import { MIMEType } from 'node:util'
-import { decodeText } from '@holdfast/api/client/text-file'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import { secrecyOf } from '../../platform/credentials/field-names.ts'
 import { redactTrailingFields } from '../../platform/credentials/redact.ts'
-import { flattenDeepJson } from '../../platform/parse-json.ts'
+import { charsetOf, type Decoder } from '../../platform/decoder.ts'
+import { invalidJsonNote, type Reviver, readJson } from '../../platform/parse-json.ts'
 import { limitFields, limitJsonFields } from './field-limit.ts'
 import { type Fields, isFields } from './notification.ts'
 
@@ -36,22 +36,32 @@ type TextBody = { kind: 'text'; text: string; form?: Field[] | undefined }
 
 export type Body = TextBody | JsonBody | LenientBody
 
+type Decode = (bytes: Buffer) => string
+
 /** A fraction, an exponent, a long integer or -0. */
 const inexactNumber = /\d[.e][-+\d]|\d{16}|-0\b/i
 
 /** @throws HoldfastError `bad-request` for invalid JSON */
-export async function decodeBody(bytes: Buffer, contentType = '', isGotify = false): Promise<Body> {
+export async function decodeBody(
+  decoder: Decoder,
+  bytes: Buffer,
+  contentType = '',
+  isGotify = false,
+): Promise<Body> {
   const type = contentType.replace(/;.*/s, '').trim().toLowerCase()
   const charset = charsetOf(contentType)
-  const text = decoded(bytes, charset)
+  const decode: Decode = (part) => decoder.text(part, charset)
+  const isMultipart = type === 'multipart/form-data'
+  // The files of a multipart form need not be text.
+  const text = isMultipart ? decoder.peek(bytes, charset) : decode(bytes)
   // Case-sensitive: the manual promises that any other spelling is accepted with any body.
   if (contentType.startsWith('application/json') && text.trim() !== '') {
-    const value = lenientJson(text)
+    const value = hookJson(text)
     if (value !== undefined)
       return {
         kind: 'json',
         value,
-        literal: inexactNumber.test(text) ? lenientJson(text, literalJson) : undefined,
+        literal: inexactNumber.test(text) ? literalJson(text) : undefined,
       }
     throw new HoldfastError(
       'bad-request',
@@ -61,78 +71,39 @@ export async function decodeBody(bytes: Buffer, contentType = '', isGotify = fal
   // Commands such as echo append a line break.
   const line = text.replace(/\r?\n$/, '')
   let parsed: Parsed | null = null
-  if (/^application\/json|^text\/json$|\+json$/.test(type)) parsed = { value: lenientJson(text, literalJson) }
+  if (/^application\/json|^text\/json$|\+json$/.test(type)) parsed = { value: literalJson(text) }
+  if (parsed && parsed.value === undefined && /^\s*[{[]/.test(text)) decoder.note(invalidJsonNote)
   const isForm = type === 'application/x-www-form-urlencoded'
-  if (isForm) parsed = urlEncodedForm(line, charset, isGotify)
-  if (type === 'multipart/form-data') parsed = await multipartForm(bytes, text, contentType)
+  if (isForm) parsed = urlEncodedForm(line, decode, isGotify)
+  if (isMultipart) parsed = await multipartForm(decoder, bytes, contentType)
+  if (isMultipart && parsed === null) decode(bytes)
   return parsed?.value === undefined
     ? { kind: 'text', text: line, form: isForm ? textlessForm(line) : undefined }
     : { kind: 'lenient', text: line, ...parsed }
 }
 
-/** The standard name of the declared charset; undefined if it is absent or unknown. */
-function charsetOf(contentType: string): string | undefined {
-  try {
-    const label = new MIMEType(contentType).params.get('charset')
-    return label === null ? undefined : new TextDecoder(label).encoding
-  } catch {
-    return undefined
-  }
-}
-
-/** Valid UTF-8 overrides the declared charset, because many HTTP libraries declare ISO-8859-1 for every body. */
-function decoded(bytes: Buffer, charset: string | undefined): string {
-  // UTF-16 and ISO-2022-JP can consist of ASCII bytes alone.
-  if (isUtf8(bytes) && !bytes.includes(0) && charset !== 'iso-2022-jp') return new TextDecoder().decode(bytes)
-  // The label "utf-16" does not give the byte order.
-  if (charset === undefined || charset === 'utf-8' || (bytes[0] === 0xfe && bytes[1] === 0xff))
-    return decodeText(bytes).text
-  return new TextDecoder(charset).decode(bytes)
-}
-
-/** Also accepts raw line breaks and tabs in strings (shell scripts), trailing commas (templates), NaN and Infinity (Python). */
-function lenientJson(source: string, parse = exactJson): unknown {
-  const text = flattenDeepJson(source)
-  const value = parse(text)
-  if (value !== undefined) return limitJsonFields(value)
-  let isInString = false
-  const escaped = text.replace(/\\.|["\n\r\t]|NaN|-?Infinity|,(?=\s*[\]}])/g, (token) => {
-    if (token === '"') isInString = !isInString
-    if (isInString) return token < ' ' ? JSON.stringify(token).slice(1, -1) : token
-    if (token === ',') return ''
-    return /NaN|Infinity/.test(token) ? `"${token}"` : token
-  })
-  return limitJsonFields(parse(escaped))
-}
+/** Undefined: the text is not JSON. */
+export const hookJson = (text: string): unknown =>
+  limitJsonFields(readJson(text, /[:,[]\s*-?\d{16}/.test(text) ? exactInteger : undefined))
 
 /** Integers above 2^53 become strings, because rounding would merge different ids. */
-function exactJson(text: string): unknown {
-  try {
-    if (!/[:,[]\s*-?\d{16}/.test(text)) return JSON.parse(text)
-    return JSON.parse(text, (_, value: unknown, context?: { source?: string }) =>
-      Number.isInteger(value) && !Number.isSafeInteger(value) ? context?.source : value,
-    )
-  } catch {
-    return undefined
-  }
-}
+const exactInteger: Reviver = (_name, value, context) =>
+  Number.isInteger(value) && !Number.isSafeInteger(value) ? context?.source : value
 
 /** Numbers that would be shown with other digits, such as `1.10`, become strings. Numeric options stay numbers. */
 export function literalJson(text: string): unknown {
   // A reviver is slow, and a larger body does not fit into a message in any case.
-  if (text.length > limits.bodyBytes) return exactJson(text)
-  try {
-    return JSON.parse(text, (name, value: unknown, context?: { source?: string }) =>
+  if (text.length > limits.bodyBytes) return hookJson(text)
+  return limitJsonFields(
+    readJson(text, (name, value, context) =>
       typeof value === 'number' &&
       String(value) !== context?.source &&
       name !== 'withinMs' &&
       name !== 'reply'
         ? context?.source
         : value,
-    )
-  } catch {
-    return undefined
-  }
+    ),
+  )
 }
 
 const fieldName = String.raw`[\p{L}\d_.%+[\]-]+`
@@ -157,27 +128,33 @@ function textlessForm(text: string): Field[] | undefined {
 }
 
 /** `curl -d` declares every body as a form, so only one with the field `payload` or `text`, or Gotify's `message`, counts as such. */
-function urlEncodedForm(text: string, charset: string | undefined, isGotify: boolean): Parsed | null {
+function urlEncodedForm(text: string, decode: Decode, isGotify: boolean): Parsed | null {
   const unencoded = text.startsWith('payload=') ? jsonIn(text.slice('payload='.length)) : undefined
   if (unencoded !== undefined) return { value: unencoded, isSlack: true }
   const isForm =
     /^(text|payload)=/.test(text) || (isGotify && /^(title|message|priority)=/.test(text)) || !/\s/.test(text)
   const pairs = isForm ? pairsOf(text) : null
   if (pairs === null) return null
-  const fields = pairs.map(([name, value]): Field => [name, formValue(value, charset)])
+  const fields = pairs.map(([name, value]): Field => [name, formValue(value, decode)])
   const literal = pairs.map(([name, value]): Field => [name, literalValue(value)])
   const hasText = fields.some(([name]) => name === 'text' || (isGotify && name === 'message'))
   return jsonField('payload', fields, literal) ?? (hasText ? plainFields(fields, literal) : null)
 }
 
 /** A value with white space was not encoded, so its `+` and `%` are literal. So is the sign of a leading number. */
-function formValue(value: string, charset: string | undefined): string {
+function formValue(value: string, decode: Decode): string {
   if (/\s/.test(value)) return value
-  const latin1 = Buffer.from(value.replace(encodedSpace, ' '))
-    .toString('latin1')
-    .replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)))
-  return decoded(Buffer.from(latin1, 'latin1'), charset)
+  // In many encodings, the second byte of a letter may be an unescaped ASCII character.
+  return value
+    .replace(encodedSpace, ' ')
+    .replace(/%[\da-f]{2}\p{ASCII}*/giu, (escaped) => decode(bytesOfEscapes(escaped)))
 }
+
+const bytesOfEscapes = (escaped: string): Buffer =>
+  Buffer.from(
+    escaped.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),
+    'latin1',
+  )
 
 /** Devices often send values unencoded, as in `L1+L2` or `5%AC`, so only escapes of printable UTF-8 are decoded. */
 function literalValue(value: string): string {
@@ -188,22 +165,25 @@ function literalValue(value: string): string {
   })
 }
 
-async function multipartForm(bytes: Buffer, text: string, contentType: string): Promise<Parsed | null> {
+async function multipartForm(decoder: Decoder, bytes: Buffer, contentType: string): Promise<Parsed | null> {
   const parse = async (body: Uint8Array<ArrayBuffer> | string) => [
     ...(await new Response(body, { headers: { 'content-type': contentType } }).formData()),
   ]
   try {
-    let parts = await parse(new Uint8Array(bytes))
-    // The parser reads every field as UTF-8.
-    if (parts.some(([, value]) => typeof value === 'string' && value.includes('\ufffd')))
-      parts = await parse(text)
-    const fields: Field[] = parts.filter(([, value]) => typeof value === 'string')
+    const parts = await parse(new Uint8Array(bytes))
+    // The parser reads every field as UTF-8. With 1 character for each byte, it leaves the decoding to the caller.
+    const undecoded = await parse(bytes.toString('latin1'))
+    const fields = parts.flatMap(([name, value], index): Field[] =>
+      typeof value === 'string'
+        ? [[name, decoder.text(Buffer.from(String(undecoded[index]?.[1]), 'latin1'), charsetOf(contentType))]]
+        : [],
+    )
     // A file is shown under its own name, which would hide that its field is a credential.
     const files = parts.flatMap(([name, value]) =>
       typeof value === 'string' ? [] : [secrecyOf(name) === 'none' ? value : new File([value], name)],
     )
     const form = jsonField('payload', fields) ?? jsonField('data', fields) ?? plainFields(fields)
-    const shown = await fileFields(files, bytes.length <= limits.bodyBytes)
+    const shown = await fileFields(decoder, files, bytes.length <= limits.bodyBytes)
     const boundary = new MIMEType(contentType).params.get('boundary')
     return { ...form, boundary, others: [...(form.others ?? []), ...shown] }
   } catch {
@@ -212,13 +192,13 @@ async function multipartForm(bytes: Buffer, text: string, contentType: string): 
 }
 
 /** The contents of text files, if they fit into the message, and the names of the other files. */
-async function fileFields(files: readonly File[], doFit: boolean): Promise<Field[]> {
+async function fileFields(decoder: Decoder, files: readonly File[], doFit: boolean): Promise<Field[]> {
   const fields: Field[] = []
   const omitted: string[] = []
   for (const file of files) {
     const content = doFit ? Buffer.from(await file.arrayBuffer()) : Buffer.alloc(0)
     if (content.length === 0 || content.includes(0)) omitted.push(file.name)
-    else fields.push([file.name, decoded(content, charsetOf(file.type))])
+    else fields.push([file.name, decoder.text(content, charsetOf(file.type))])
   }
   return omitted.length === 0 ? fields : [...fields, ['', `[Files not stored: ${omitted.join(', ')}]`]]
 }
@@ -243,6 +223,6 @@ function jsonField(name: 'payload' | 'data', fields: Field[], literal = fields):
 }
 
 function jsonIn(text: unknown): object | undefined {
-  const value = typeof text === 'string' ? lenientJson(text, literalJson) : undefined
+  const value = typeof text === 'string' ? literalJson(text) : undefined
   return isFields(value) || Array.isArray(value) ? value : undefined
 }

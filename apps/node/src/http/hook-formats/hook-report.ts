@@ -1,11 +1,12 @@
 /** Turns a request's message into the report that a source's rules see. */
 import type { MessagePost } from '@holdfast/api/contract/messages'
+import type { Remarks } from '../../platform/decoder.ts'
 import type { Submission } from '../../services/alarms/intake/submit.ts'
 import { fieldsOfLines } from '../../services/alarms/rules/report.ts'
 import type { Notification } from './notification.ts'
 
 /** What the request says beyond its message. `key` and `occurrence` count even without `ack`, because a rule may make it ring. */
-export interface HookFacts extends Omit<Notification, 'text' | 'format'> {
+export interface HookFacts extends Omit<Notification, 'text' | 'format'>, Remarks {
   /** The fields that an ordinary message leaves out, as lines of text. */
   details?: string
   /** The fields of a form that an ordinary message shows unparsed, as lines of text. */
@@ -23,6 +24,7 @@ export function submissionOf(
     ...{ channel, id, format, reply, files, details, decoded, asksToClear: allClear },
     report: {
       ...{ text, priority, ack, members, resolved, reporter, isWholeGroup, begins },
+      ...{ notes: facts.notes, isUnreadable: facts.isUnreadable },
       severity: level === 'resolved' ? undefined : level,
       fields: parts
         ? fields

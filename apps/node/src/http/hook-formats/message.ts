@@ -5,6 +5,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import { type MessagePost, messagePost } from '@holdfast/api/contract/messages'
 import { redactBody } from '../../platform/credentials/redact.ts'
+import { Decoder, undecodedUrlNote } from '../../platform/decoder.ts'
 import {
   alarmFieldsOf,
   alarmOptionNames,
@@ -29,6 +30,8 @@ export interface HookRequest {
   bytes: Buffer
   /** The request has Gotify's path or header. */
   isGotify?: boolean
+  /** The source's setting. */
+  encoding?: string | undefined
 }
 
 export interface HookMessage {
@@ -49,8 +52,16 @@ const truncationMark = '\n[truncated]'
 
 /** @throws HoldfastError `bad-request`, `too-large` */
 export async function hookMessage(request: HookRequest): Promise<HookMessage> {
-  const body = await decodeBody(request.bytes, request.contentType, request.isGotify)
+  const decoder = new Decoder(request.encoding)
+  const body = await decodeBody(decoder, request.bytes, request.contentType, request.isGotify)
   const inQuery = Object.fromEntries(request.query)
+  if (['text', 'title', 'message'].some((name) => inQuery[name]?.includes('\ufffd')))
+    decoder.note(undecodedUrlNote)
+  const message = messageInDialect(request, body, inQuery)
+  return { ...message, facts: { ...message.facts, ...decoder.remarks } }
+}
+
+function messageInDialect(request: HookRequest, body: Body, inQuery: Record<string, string>): HookMessage {
   if (!request.isGotify) return messageOf(request, body, inQuery)
   // Gotify also reads its fields from the URL.
   const { title, message, priority, ...options } = inQuery

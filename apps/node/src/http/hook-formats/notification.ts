@@ -1,7 +1,10 @@
 /** The result of reading a sender's JSON, and the helpers that all formats share. */
 
 import type { Priority } from '@holdfast/api/contract/names'
+import { descending } from '../../services/alarms/intake/severity-words.ts'
 import type { GroupPart, Report } from '../../services/alarms/rules/report.ts'
+
+export { labelPriority, priorityOf } from '../../services/alarms/intake/severity-words.ts'
 
 export type Fields = Record<string, unknown>
 
@@ -39,39 +42,6 @@ export const joined = (parts: readonly string[], separator = '\n'): string =>
 
 /** `label: value`, or the one that is not empty. */
 export const labelled = (label: string, value: string): string => joined([label, value], ': ')
-
-const severities: Record<Priority, readonly string[]> = {
-  urgent: ['urgent', 'critical', 'crit', 'emergency', 'emerg', 'fatal', 'disaster', 'page', 'p1'],
-  high: ['high', 'important', 'error', 'err', 'major', 'warning', 'warn', 'average', 'medium', 'p2'],
-  normal: [
-    'normal',
-    'standard',
-    'info',
-    'information',
-    'informational',
-    'notice',
-    'low',
-    'minor',
-    'debug',
-    'none',
-  ],
-}
-const descending: readonly Priority[] = ['urgent', 'high', 'normal']
-
-/** The priority that a severity word stands for; undefined for an unknown word. */
-export function priorityOf(severity: unknown): Priority | undefined {
-  const word = textIn(severity).toLowerCase()
-  return descending.find((priority) => severities[priority].includes(word))
-}
-
-/** The priority of the first label named `severity`, `priority` or `level`, in any case, that has a known value. */
-export function labelPriority(labels: Fields): Priority | undefined {
-  const entries = Object.entries(labels)
-  return ['severity', 'priority', 'level']
-    .flatMap((name) => entries.filter(([key]) => key.toLowerCase() === name))
-    .map(([, value]) => priorityOf(value))
-    .find((priority) => priority !== undefined)
-}
 
 /** Levels from the most to the least important. */
 export const levelOrder: readonly Notification['level'][] = [...descending, 'resolved']

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { ntfyPublication, topicIn } from './ntfy.ts'
 
 const post = (topic: string | null, bytes: Buffer, headers = {}) =>
-  ntfyPublication({ topic, bytes, headers, query: new URLSearchParams() }).post
+  ntfyPublication({ topic, bytes, headers, query: new URLSearchParams(), encoding: 'windows-1252' }).post
 
 test.each(['utf8', 'latin1', 'utf16le'] as const)('text and capitalized JSON are read in %s', (encoding) => {
   const encode = (text: string) => Buffer.from(encoding === 'latin1' ? text : `\ufeff${text}`, encoding)
@@ -14,7 +14,9 @@ test.each(['utf8', 'latin1', 'utf16le'] as const)('text and capitalized JSON are
 
 test('the text of an image is posted without it', () => {
   const image = Buffer.from('ffd8ffe000104a46494600010100', 'hex')
-  expect(post('alarms', image, { message: 'Gate \x96 4' }).text).toBe('Gate – 4\n[File not stored]')
+  expect(post('alarms', image, { message: '=?utf-8?q?Gate_=E2?= =?utf-8?b?gJM=?= 4' }).text).toBe(
+    'Gate – 4\n[File not stored]',
+  )
 })
 
 test('a number as the message keeps its digits', () => {

@@ -3,25 +3,28 @@
 import { isUtf8 } from 'node:buffer'
 import { randomBytes } from 'node:crypto'
 import type { IncomingHttpHeaders } from 'node:http'
-import { decodeText } from '@holdfast/api/client/text-file'
 import { type ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import type { MessagePost } from '@holdfast/api/contract/messages'
 import type { Priority } from '@holdfast/api/contract/names'
-import { flattenDeepJson, parseJson } from '../../platform/parse-json.ts'
-import { decodeLegacyText } from '../../services/alarms/intake/legacy-text.ts'
-import { alarmFieldsOf, alarmOptionsIn, faultOf } from './alarm-options.ts'
-import { literalJson } from './body.ts'
+import { charsetOf, Decoder, isBinary, tooLargeNote, undecodedUrlNote } from '../../platform/decoder.ts'
+import { decodeHeader } from '../../platform/encoded-words.ts'
+import { invalidJsonNote } from '../../platform/parse-json.ts'
+import type { SourceTraits } from '../../services/alarms/intake/source-traits.ts'
+import { alarmFieldsOf, alarmOptionsIn, asksToRing, faultOf, usableAlarmOptions } from './alarm-options.ts'
+import { hookJson, literalJson } from './body.ts'
 import type { HookFacts } from './hook-report.ts'
 import { fitted, validated } from './message.ts'
 import { type Fields, isFields, joined, labelled, textIn } from './notification.ts'
+import { hasAckField, isInvalidRequest, rawTextOf, refusalNote } from './unreadable.ts'
 
-export interface PublishRequest {
+export interface PublishRequest extends Partial<SourceTraits> {
   /** Null: the body is JSON and names the topic. */
   topic: string | null
   query: URLSearchParams
   headers: IncomingHttpHeaders
-  /** Null: the body was too large to keep. */
-  bytes: Buffer | null
+  bytes: Buffer
+  /** The body was too large, and `bytes` is its start. */
+  isCut?: boolean | undefined
 }
 
 export interface Publication {
@@ -64,28 +67,62 @@ const priorityNumbers = new Map(Object.entries({ min: 1, low: 2, default: 3, hig
 
 /** @throws HoldfastError `bad-request` */
 export function ntfyPublication(request: PublishRequest): Publication {
-  const parameters = parametersOf(request)
+  const decoder = new Decoder(request.encoding)
+  const parameters = parametersOf(request, decoder)
+  const contentType = request.headers['content-type']
+  const rings = () =>
+    request.rings ||
+    asksToRing(parameters.ack) ||
+    (request.topic === null && hasAckField({ ...request, contentType }))
+  /** A source that rings gets a note in place of a refusal. */
+  function tolerant<T>(read: () => T, instead: () => T): T {
+    try {
+      return read()
+    } catch (error) {
+      if (!isInvalidRequest(error) || !rings()) throw error
+      decoder.note(
+        error instanceof PublishError && error.ntfyCode === 40024 ? invalidJsonNote : refusalNote(error),
+      )
+      return instead()
+    }
+  }
+  const rawBody = () => ({
+    topic: topicIn(request.bytes),
+    message: rawTextOf({ ...request, contentType }),
+    ...(hasAckField({ ...request, contentType }) && { ack: parameters.ack ?? 'default' }),
+  })
   const { fileNote = '', body } =
-    request.topic === null ? { body: jsonBody(request.bytes) } : textBody(request, parameters)
-  const fields = { ...parameters, ...body }
+    request.topic === null
+      ? { body: tolerant(() => jsonBody(decoder.text(request.bytes, charsetOf(contentType))), rawBody) }
+      : textBody(request, parameters, decoder)
+  const fields: Fields = { ...parameters, ...body }
   const topic = request.topic ?? textIn(fields.topic)
   if (!/^[-\w]{1,64}$/.test(topic))
     throw new PublishError(
       40009,
       'The topic must be the name or ID of a channel: 1 to 64 letters, digits, - or _.',
     )
-  if (textIn(fields.delay) !== '')
-    throw new PublishError(40000, 'Scheduled delivery is not supported. Remove the delay.')
+  tolerant(
+    () => demandNoDelay(fields),
+    () => undefined,
+  )
   const [title, click, attach] = [textIn(fields.title), textIn(fields.click), textIn(fields.attach)]
   const message = textIn(fields.message) || 'triggered'
   const tags = (Array.isArray(fields.tags) ? fields.tags : textIn(fields.tags).split(','))
     .map(textIn)
     .filter(Boolean)
-  const number = priorityNumberOf(fields.priority)
+  const number = tolerant(
+    () => priorityNumberOf(fields.priority),
+    () => undefined,
+  )
   const isMarkdown =
     /^(1|yes|true)$/i.test(textIn(fields.markdown)) ||
     /^text\/markdown\b/i.test(request.headers['content-type'] ?? '')
-  const alarm = alarmFieldsOf(alarmOptionsIn(fields))
+  const options = alarmOptionsIn(fields)
+  const alarm = tolerant(
+    () => alarmFieldsOf(options),
+    () => alarmFieldsOf(usableAlarmOptions(options)),
+  )
   const lines = [title, message, fileNote, tags.length > 0 ? `Tags: ${tags.join(', ')}` : '', click, attach]
   const post = validated({
     ...alarm,
@@ -106,7 +143,8 @@ export function ntfyPublication(request: PublishRequest): Publication {
     ...(isMarkdown && { content_type: 'text/markdown' }),
   }
   const facts: HookFacts = {
-    ...faultOf(alarmOptionsIn(fields)),
+    ...faultOf(options),
+    ...decoder.remarks,
     fields: { title, message },
     level: priorityFor(number ?? 3),
   }
@@ -117,6 +155,14 @@ export function ntfyPublication(request: PublishRequest): Publication {
 export function hasTextBesideBody(request: Pick<PublishRequest, 'headers' | 'query'>): boolean {
   const { message, title, filename } = parametersOf(request)
   return Boolean(message || title || filename)
+}
+
+export const asksForAck = (request: Pick<PublishRequest, 'headers' | 'query'>): boolean =>
+  asksToRing(parametersOf(request).ack)
+
+function demandNoDelay({ delay }: Fields): void {
+  if (textIn(delay) !== '')
+    throw new PublishError(40000, 'Scheduled delivery is not supported. Remove the delay.')
 }
 
 const priorityFor = (number: number): Priority => (number === 5 ? 'urgent' : number === 4 ? 'high' : 'normal')
@@ -130,55 +176,50 @@ function priorityNumberOf(value: unknown): number | undefined {
 }
 
 /** A header takes precedence over the query. */
-function parametersOf({ headers, query }: Pick<PublishRequest, 'headers' | 'query'>): Fields {
+function parametersOf(
+  { headers, query }: Pick<PublishRequest, 'headers' | 'query'>,
+  decoder = new Decoder(),
+): Fields {
   const found = Object.entries(aliases).map(([name, others]) => {
     const names = [name, ...others].flatMap((each) => [`x-${each}`, each])
-    const inHeaders = names.map((each) => headerText(headers[each.toLowerCase()]))
+    const inHeaders = names.map((each) => headerText(headers[each.toLowerCase()], decoder))
     // Browsers and proxies send a Priority header of their own (RFC 9218).
     const own = inHeaders.filter((value) => name !== 'priority' || !/^(u=\d|i$)/.test(value))
     return [name, [...own, ...names.map((each) => query.get(each))].find(Boolean)]
   })
+  if (query.values().some((value) => value.includes('\ufffd'))) decoder.note(undecodedUrlNote)
   const fields: Fields = Object.fromEntries(found)
   return { ...fields, message: textIn(fields.message).replaceAll('\\n', '\n') }
 }
 
-/** Node reads headers as Latin-1. Senders use raw UTF-8 or encoded words (RFC 2047). */
-function headerText(value: string | string[] | undefined): string {
-  const decode = (latin1: string) => decodeLegacyText(Buffer.from(latin1, 'latin1'))
-  const word = /=\?(?:utf-8|iso-8859-1|windows-1252)\?([bq])\?([^?\s]*)\?=(?:\s+(?==\?))?/gi
-  const unquote = (text: string) =>
-    text
-      .replaceAll('_', ' ')
-      .replace(/=([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)))
-  return decode(
-    textIn(value).replace(word, (_, encoding: string, text: string) =>
-      encoding.toLowerCase() === 'b' ? Buffer.from(text, 'base64').toString('latin1') : unquote(text),
-    ),
-  )
+/** Node gives 1 character for each byte of a header. Senders use raw text or encoded words (RFC 2047). */
+function headerText(value: string | string[] | undefined, decoder: Decoder): string {
+  if (typeof value !== 'string') return ''
+  return decodeHeader(Buffer.from(value, 'latin1'), decoder).trim()
 }
-
-/** UTF-8, UTF-16 with a byte order mark, or Windows-1252. */
-const decoded = (bytes: Buffer): string =>
-  /^(fffe|feff|efbb)/.test(bytes.toString('hex', 0, 2)) ? decodeText(bytes).text : decodeLegacyText(bytes)
 
 /** The body is the message or a file. A file is not stored, but must not keep the alarm out. */
 function textBody(
-  { bytes }: PublishRequest,
+  request: PublishRequest,
   { filename, attach }: Fields,
+  decoder: Decoder,
 ): { body: Fields; fileNote?: string } {
-  const message = bytes === null ? '' : decoded(bytes).trim()
-  const controls = bytes === null || isUtf8(bytes) ? 0 : (message.match(/[^\P{Cc}\s]/gu)?.length ?? 0)
-  const isBinary = bytes === null || controls > Math.max(1, message.length / 50)
-  if (isBinary || (filename && !attach))
+  const { bytes, isCut, headers } = request
+  const charset = charsetOf(headers['content-type'])
+  const peeked = decoder.peek(bytes, charset)
+  const isFile = (isCut && hasTextBesideBody(request)) || (!isUtf8(bytes) && isBinary(peeked))
+  if (isFile || (filename && !attach))
     return { body: {}, fileNote: `[${labelled('File not stored', textIn(filename))}]` }
+  const message = (isCut ? peeked : decoder.text(bytes, charset)).trim()
+  if (isCut) decoder.note(tooLargeNote)
   return { body: message === '' ? {} : { message } }
 }
 
 const fieldNames = new Map(['topic', ...Object.keys(aliases)].map((name) => [name.toLowerCase(), name]))
 
 /** Like ntfy's, the field names are case-insensitive. */
-function jsonOf(bytes: Buffer, parse: (text: string) => unknown = parseJson): Fields | undefined {
-  const value = parse(flattenDeepJson(decoded(bytes)))
+function jsonOf(text: string, parse = hookJson): Fields | undefined {
+  const value = parse(text)
   if (!isFields(value)) return undefined
   const renamed = Object.entries(value).map(([name, each]) => [
     fieldNames.get(name.toLowerCase()) ?? name,
@@ -187,11 +228,11 @@ function jsonOf(bytes: Buffer, parse: (text: string) => unknown = parseJson): Fi
   return { ...Object.fromEntries(renamed), ...value }
 }
 
-function jsonBody(bytes: Buffer | null): Fields {
-  const value = bytes && jsonOf(bytes)
-  if (bytes && isFields(value)) {
+function jsonBody(text: string): Fields {
+  const value = jsonOf(text)
+  if (isFields(value)) {
     const numeric = ['title', 'message'].filter((name) => typeof value[name] === 'number')
-    for (const name of numeric) value[name] = jsonOf(bytes, literalJson)?.[name] ?? value[name]
+    for (const name of numeric) value[name] = jsonOf(text, literalJson)?.[name] ?? value[name]
     return value
   }
   throw new PublishError(
@@ -200,5 +241,8 @@ function jsonBody(bytes: Buffer | null): Fields {
   )
 }
 
-/** The topic in a JSON body, if it has one. */
-export const topicIn = (bytes: Buffer): unknown => jsonOf(bytes)?.topic
+/** The topic in a JSON body, even if the rest is invalid. */
+export function topicIn(bytes: Buffer): unknown {
+  const text = new Decoder().text(bytes)
+  return jsonOf(text)?.topic ?? /"topic"\s*:\s*"([-\w]{1,64})"/i.exec(text)?.[1]
+}

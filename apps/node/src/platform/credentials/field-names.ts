@@ -27,6 +27,10 @@ const harmlessValue =
 /** Groups of digits, or a single word with a digit. */
 const pinValue = /^[\d\s*#-]+$|^(?=.*\d)\S+$/
 
+/** Part of every name above. Most text has none of these, and needs no closer look. */
+export const mayBeSecret =
+  /pass|pw|psw|pin|secret|token|key|code|cred|auth|otp|bearer|cookie|psk|puk|jwt|senha|mdp|kennwor|geheim|zugang|contrase|wachtwoord|senord/i
+
 /** `userPIN_code2` has the words user, pin and code. */
 function wordsOf(name: string): string[] {
   const words = name.match(/\p{Lu}+(?!\p{Ll})|\p{Lu}?\p{Ll}+|\p{Lo}+/gu) ?? []

@@ -41,7 +41,7 @@ const redactForm = (text: string, redact: typeof redactValue): string =>
     )
     .join('')
 
-const redactUrls = (text: string): string =>
+export const redactUrls = (text: string): string =>
   text.replace(/:\/\/[^\s"]+/g, (url) =>
     url
       .replace(/^(:\/\/[^/:@]*:)[^/]+@/, `$1${redactionMark}@`)

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { limits } from '@holdfast/api/contract/limits'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
-import { optionalNodeText } from '@holdfast/api/contract/node-text-schema'
+import { nodeTextSchema, optionalNodeText } from '@holdfast/api/contract/node-text-schema'
 import { ackRequestSchema, faultSchema, formatSchema, operations } from '@holdfast/api/contract/operations'
 import { matchedRule } from '@holdfast/api/contract/source-rules'
 import * as z from 'zod'
@@ -106,6 +106,8 @@ export const spooledAlarmSchema = z.object({
   to: z.array(z.string()),
   text: z.string(),
   nodeText: optionalNodeText,
+  /** The node's remarks about the input. Invalid ones must not keep the alarm out. */
+  notes: z.array(nodeTextSchema).optional().catch(undefined),
   priority: z.enum(priorities),
   /** Equal for repeats: a hash of the device and the whole content. */
   fingerprint: z.string(),
@@ -215,6 +217,7 @@ export function spooledOf(
     ...context,
     ...{ id: newId('m'), no: 0, storedIn: [], text, priority, key, run: 'begins' },
     ...(alarm.nodeText && { nodeText: alarm.nodeText }),
+    ...(alarm.notes && { notes: alarm.notes }),
     kind: isClear ? 'all-clear' : name === undefined ? 'fault' : 'condition',
     to: to.map((each) => each.slice(0, 4 * limits.nameLength)),
     device: shortName(device),

@@ -46,6 +46,12 @@ interface StoredSince {
   receivedAt: number | null
 }
 
+interface StoredRequest {
+  body: string
+  /** Null: it did not wait in a spool. */
+  spooledUntil: number | null
+}
+
 type Store = (id: string | undefined) => Promise<PostedView>
 
 /** Whether a node keeps the report if it cannot store it. The sender of any other message is only told to retry. */
@@ -144,17 +150,24 @@ export class RequestPoster {
     throw new HoldfastError('busy', 'Other nodes are storing posts with the same id. Try again.')
   }
 
-  /** A sender that uses a sensor's name as `id` must not lose that sensor's next alarm. */
+  /** A sender that uses a sensor's name as `id` must not lose that sensor's next alarm, nor a button its second call. */
   #isOtherAlarm(alarm: Requested, { id, seq }: PostedView): boolean {
-    const { db, liveAlarms } = this.#o
+    const { db, liveAlarms, clock } = this.#o
     if (alarm.protocol === 'node' || (alarm.terms.ack === undefined && alarm.kind !== 'all-clear'))
       return false
-    const queued = seq === 0 && liveAlarms.overlay.ofRef({ from: alarm.programId, id })
-    const sql = 'SELECT body FROM message WHERE key = ? AND revision IS NULL'
-    const stored = queued
+    const channel = this.#channelOf(alarm)
+    const first = liveAlarms.overlay.ofRef({ from: alarm.programId, id })
+    const queued = seq === 0 && first
+    const sql = `SELECT body, iif(data ->> 'intake' IS NULL, NULL, at) AS spooledUntil FROM message WHERE key = ? AND revision IS NULL`
+    const stored: Partial<StoredRequest> | undefined = queued
       ? liveAlarms.overlay.withContent(queued).content
-      : (prepared(db, sql).get(messageKey(this.#channelOf(alarm).no, seq)) as { body: string } | undefined)
-    return stored !== undefined && !hasText(stored.body, alarm.text)
+      : (prepared(db, sql).get(messageKey(channel.no, seq)) as StoredRequest | undefined)
+    if (stored?.body === undefined) return false
+    if (!hasText(stored.body, alarm.text)) return true
+    // The sender of a spooled request got an error, so it retries even if people have answered meanwhile.
+    const isRetryDue = clock.now() - (stored.spooledUntil ?? -Infinity) < historyLimits.retryMs
+    const isAnswered = first?.closed !== null && !changesNothing(this.#o, alarm, channel)
+    return alarm.terms.ack !== undefined && isAnswered && !isRetryDue
   }
 
   /** The sender's latest messages in the channel, oldest first. */
@@ -178,9 +191,11 @@ export class RequestPoster {
   ): ReportPost {
     const { channel: channelId, format, reply, files } = received.request
     const channel = this.#channelOf(received)
-    const notes = spooled
-      ? [...delayNotes(received, this.#o.clock), ...(spooled.isOutdated ? [outdatedNote] : [])]
-      : []
+    const notes = [
+      ...(received.notes ?? []),
+      ...(spooled ? delayNotes(received, this.#o.clock) : []),
+      ...(spooled?.isOutdated ? [outdatedNote] : []),
+    ]
     const { text, nodeText } = messageText({ ...received, sender: [], notes })
     const occasion = { id: id ?? '', later: [], ...spooled, isPlain: notes.length === 0 }
     const fields = alarmFields(this.#o, inChannel(this.#o, received, channel), channel, occasion)

@@ -30,7 +30,9 @@ import { type AlarmPoster, isTemporary } from './alarm-poster.ts'
 import { cleanText, firstBytes, messageText, shortName } from './alarm-text.ts'
 import type { Drops } from './drops.ts'
 import { callerOf, changesNothing, type FieldContext } from './message-fields.ts'
+import { redactReport, redactSubmission } from './redact-report.ts'
 import { isAlarm } from './request-poster.ts'
+import { type SourceTraits, traitsOf } from './source-traits.ts'
 import type { Dispatcher } from './spool/dispatcher.ts'
 import { watchForOutage } from './spool/outage-watch.ts'
 import type { Spool } from './spool/spool.ts'
@@ -81,12 +83,17 @@ export class Submitter {
     this.#o = options
   }
 
+  traitsOf(programId: string): SourceTraits {
+    return traitsOf(this.#o.directory, programId)
+  }
+
   /** @returns whether the device may be told that its input is safe: stored, in an edge node's outbox, spooled or ignored */
   async fromDevice(received: Alarm, program: PersonRecord, sender: Sender): Promise<boolean> {
     const { poster, dispatcher, drops, clock } = this.#o
-    const whole = cleanText(received.text)
+    const redacted = redactReport({ ...received, text: cleanText(received.text) })
+    const whole = redacted.text
     // One character more than fits, so that the truncation is still detected.
-    const alarm = { ...received, text: firstBytes(whole, limits.bodyBytes + 4) }
+    const alarm = { ...redacted, text: firstBytes(whole, limits.bodyBytes + 4) }
     const context = { ...sender, programId: program.id, at: clock.now() }
     if (whole === '') {
       drops.add(context, 'empty', 'the alarm has no text')
@@ -133,7 +140,7 @@ export class Submitter {
       asksToClear,
       channel: reference,
       ...fields
-    } = submission
+    } = submission.protocol === 'node' ? submission : redactSubmission(submission)
     const caller = 'personId' in by ? by : callerOf({ program: by, address: '' })
     const program = directory.people.get(caller.personId)
     if (program === undefined) throw new HoldfastError('session-ended', 'This program no longer exists.')

@@ -75,7 +75,11 @@ export class SpoolAnnouncer {
       textOf: (alarm) => {
         const sender = senderOf({ ...alarm, program: programOf(alarm) }, false)
         const notes = alarm.attachmentBytes ? [msg`The attachments follow when the alarm is stored.`] : []
-        const { text, nodeText } = messageText({ ...alarm, sender, notes })
+        const { text, nodeText } = messageText({
+          ...alarm,
+          sender,
+          notes: [...(alarm.notes ?? []), ...notes],
+        })
         return { text, ...(nodeText && { nodeText }) }
       },
     })
