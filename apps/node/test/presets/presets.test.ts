@@ -24,7 +24,7 @@ const samples: Record<string, Sample[]> = {
     [send.alertmanager('resolved info', 'resolved critical'), `clear ${group}`],
   ],
   'grafana-legacy': [
-    [send.grafana('alerting'), 'ring urgent repeats (grafana 7)'],
+    [send.grafana('alerting'), 'ring urgent (grafana 7)'],
     [send.grafana('pending'), 'post'],
     [send.grafana('ok'), 'clear (grafana 7)'],
   ],

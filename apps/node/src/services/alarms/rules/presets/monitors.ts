@@ -19,7 +19,8 @@ export const grafanaLegacy: Preset = {
   protocols: ['webhook'],
   rules: [
     { when: having({ format: 'grafana-legacy', state: ['pending', 'paused'] }), do: 'post', always: true },
-    { when: having({ format: 'grafana-legacy' }), do: 'ring', repeats: true, always: true },
+    // Without `repeats`: Grafana reports no recovery during a pause, and a new fault looks like a reminder.
+    { when: having({ format: 'grafana-legacy' }), do: 'ring', always: true },
   ],
 }
 
