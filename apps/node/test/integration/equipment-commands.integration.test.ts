@@ -35,12 +35,23 @@ test('a source is added, changed and shown, and keeps its address to itself', as
   const [name, channel] = [uniqueName('panel'), await node.newChannel([])]
   const run = await terminal(node, ownerName)
   const place = ['--channels', channel, '--from', '192.0.2.7']
-  expect(await run('equipment', 'add', name, ...place, '--log', '--expect-every=1h')).toContain('does not ring yet')
-  expect((await run.result('equipment', 'add', uniqueName('panel'), ...place)).err).toContain(`${name} already uses 192.0.2.7`)
-  expect(await run('equipment', 'show', name)).toMatch(/Log: +yes.*Alarm rule: +none.*Heartbeat: +waiting, every 1h/s)
+  expect(await run('equipment', 'add', name, ...place, '--log', '--expect-every=1h')).toContain(
+    'does not ring yet',
+  )
+  expect((await run.result('equipment', 'add', uniqueName('panel'), ...place)).err).toContain(
+    `${name} already uses 192.0.2.7`,
+  )
+  expect(await run('equipment', 'show', name)).toMatch(
+    /Log: +yes.*Alarm rule: +none.*Heartbeat: +waiting, every 1h/s,
+  )
   const changes = ['--no-log', '--encoding=latin1', '--no-heartbeat', '--require-ack=10m', '--from=192.0.2.8']
   const [changed] = await run.json('equipment', 'set', name, ...changes)
-  expect(changed).toMatchObject({ isLog: false, encoding: 'latin1', networks: ['192.0.2.8'], alarmRule: { ack: { withinMs: 600_000 } } })
+  expect(changed).toMatchObject({
+    isLog: false,
+    encoding: 'latin1',
+    networks: ['192.0.2.8'],
+    alarmRule: { ack: { withinMs: 600_000 } },
+  })
   expect(changed).not.toHaveProperty('heartbeat')
 })
 

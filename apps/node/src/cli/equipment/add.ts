@@ -11,7 +11,10 @@ import { type CreateFlags, channelsOf, channelText, creating, settingsOf } from 
 import { createWebhook } from './webhook.ts'
 
 export const addCommand = (): Command =>
-  creating('add', 'Add a source that sends syslog, SNMP, mail or MQTT from the addresses in --from, or a webhook.')
+  creating(
+    'add',
+    'Add a source that sends syslog, SNMP, mail or MQTT from the addresses in --from, or a webhook.',
+  )
     .argument('<name>', 'login name of the source', matching(nameSchema))
     .requiredOption('--channels <names>', 'channels that receive its alarms, separated by commas', names)
     .option('--webhook', 'it sends HTTP requests; prints the secret URL for the first channel')
@@ -19,7 +22,8 @@ export const addCommand = (): Command =>
 
 async function add(name: string, flags: CreateFlags & { channels: string[]; webhook?: true }): Promise<void> {
   if (flags.webhook) return await createWebhook(flags.channels, { ...flags, name })
-  if (flags.from === undefined) throw new UsageError("Specify the source's address with --from, or use --webhook.")
+  if (flags.from === undefined)
+    throw new UsageError("Specify the source's address with --from, or use --webhook.")
   const settings = { name, channels: channelsOf(flags.channels), ...settingsOf(flags) }
   await using remote = await openRemote(flags)
   const made = await remote.api.tokens.create.mutate({ ...settings, can: ['post', 'device'] })

@@ -8,7 +8,13 @@ import { matching, names } from '../arguments.ts'
 import { age, count, dateTime, print, printJson, printRows, printSecret } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { duration } from '../time-arguments.ts'
-import { alarmRuleCommand, type AlarmRuleFlags, alarmRuleOf, alarmRuleText, withAlarmRuleFlags } from './alarm-rule.ts'
+import {
+  type AlarmRuleFlags,
+  alarmRuleCommand,
+  alarmRuleOf,
+  alarmRuleText,
+  withAlarmRuleFlags,
+} from './alarm-rule.ts'
 import {
   expectEveryOption,
   type HeartbeatFlags,
@@ -79,7 +85,10 @@ export const revokeCommand = (): Command =>
 export const withInputFlags = (command: Command): Command =>
   command
     .option('--log', 'the sender is a log: ignore its syslog below warning, unless a rule matches it')
-    .option('--encoding <name>', 'encoding of input that declares none, such as windows-1252; utf-8 unless set')
+    .option(
+      '--encoding <name>',
+      'encoding of input that declares none, such as windows-1252; utf-8 unless set',
+    )
 
 /** A command that creates a program which may post. */
 export const creating = (name: string, summary: string): Command =>
@@ -97,7 +106,8 @@ export const settingsOf = (flags: CreateFlags) => ({
   encoding: flags.encoding,
 })
 
-export const channelsOf = (references: readonly string[]): string[] => references.map((each) => each.replace(/^#/, ''))
+export const channelsOf = (references: readonly string[]): string[] =>
+  references.map((each) => each.replace(/^#/, ''))
 
 const withLife = (command: Command): Command =>
   command.option(
@@ -128,7 +138,10 @@ function abilityList(text: string): Ability[] {
   throw new InvalidArgumentError(`Enter one or more of ${abilities.join(', ')}, separated by commas.`)
 }
 
-async function create(name: string, flags: CreateFlags & { channels: string[]; can: Ability[] }): Promise<void> {
+async function create(
+  name: string,
+  flags: CreateFlags & { channels: string[]; can: Ability[] },
+): Promise<void> {
   const program = { name, can: flags.can, channels: channelsOf(flags.channels), ...settingsOf(flags) }
   await using remote = await openRemote(flags)
   const made = await remote.api.tokens.create.mutate(program)

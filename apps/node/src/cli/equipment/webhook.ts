@@ -9,9 +9,17 @@ import { CommandError } from '../errors.ts'
 import { readShortBytes } from '../files.ts'
 import { print, printJson, printSecret } from '../output.ts'
 import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
-import { type CreateFlags, channelsOf, creating, madeFor, makingToken, settingsOf, type TokenFlags } from './token.ts'
 import { alarmRuleText } from './alarm-rule.ts'
 import { heartbeatOutput } from './heartbeat.ts'
+import {
+  type CreateFlags,
+  channelsOf,
+  creating,
+  madeFor,
+  makingToken,
+  settingsOf,
+  type TokenFlags,
+} from './token.ts'
 
 export function webhookCommand(): Command {
   return new Command('webhook')
@@ -31,7 +39,10 @@ export function webhookCommand(): Command {
         .action(push),
     )
     .addCommand(
-      creating('create', 'Create an incoming webhook: a URL that posts the requests it receives to a channel.')
+      creating(
+        'create',
+        'Create an incoming webhook: a URL that posts the requests it receives to a channel.',
+      )
         .argument('<channel>', 'channel name or id')
         .option(
           '--name <name>',
@@ -54,7 +65,10 @@ export function webhookCommand(): Command {
 }
 
 /** @param references the URL posts to the first of these channels */
-export async function createWebhook(references: readonly string[], flags: CreateFlags & { name?: string }): Promise<void> {
+export async function createWebhook(
+  references: readonly string[],
+  flags: CreateFlags & { name?: string },
+): Promise<void> {
   const settings = settingsOf(flags)
   const { alarmRule } = settings
   await using remote = await openRemote(flags)
@@ -62,8 +76,14 @@ export async function createWebhook(references: readonly string[], flags: Create
   const [channel = ''] = channels
   const { name = await freeName(remote, `${channel}-webhook`) } = flags
   const { sharedAddress, isSiteName } = await remote.api.setup.state.query()
-  const { token, program } = await remote.api.tokens.create.mutate({ name, channels, can: ['post'], ...settings })
-  const { id = channel } = program.channels.find((each) => each.id === channel) ?? findByName(program.channels, channel) ?? {}
+  const { token, program } = await remote.api.tokens.create.mutate({
+    name,
+    channels,
+    can: ['post'],
+    ...settings,
+  })
+  const { id = channel } =
+    program.channels.find((each) => each.id === channel) ?? findByName(program.channels, channel) ?? {}
   const nodes = remote.access.urls
   const shared = sharedAddress ? [Object.assign(new URL(nodes.best), { hostname: sharedAddress }).origin] : []
   const urls = [...new Set([...shared, ...(isSiteName ? [nodes.best] : []), ...nodes.urls])].map((node) =>

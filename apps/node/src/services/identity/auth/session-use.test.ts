@@ -26,7 +26,13 @@ test("regression: a token's last use is current, and costs 1 log entry per perio
   await log.control('token.create', { ...program, channels: [], token })
   const session = () => directory.sessions.get(token.id)!
   let now = log.clock.now()
-  const use = new SessionUse({ directory, proposer, clock: { now: () => now, monotonic: () => 0 }, logger, open: () => [] })
+  const use = new SessionUse({
+    directory,
+    proposer,
+    clock: { now: () => now, monotonic: () => 0 },
+    logger,
+    open: () => [],
+  })
   expect(use.lastUse(session())).toBeNull()
   use.used(session())
   await use.write()
