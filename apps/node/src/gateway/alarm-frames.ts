@@ -125,6 +125,8 @@ const publicState = ({ alarm, text, earlierTexts, files, routing }: BoardAlarm):
     alarm.revision,
     alarm.clearedAt,
     alarm.state,
+    alarm.fault?.roleAnswers,
+    alarm.fault?.joined?.at(-1)?.message,
     routing.isHeard,
     earlierTexts,
     routing.onDuty,

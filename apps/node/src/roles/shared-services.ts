@@ -86,7 +86,7 @@ export function sharedServices(
   const slices = new TimeSlices(machineClock)
   const presence = new Presence({ directory, log, clock, site: siteName, lastSite: lastSiteReader(core.db) })
   if (peers !== null) presence.join(peers, { nodeName: folder.identity.nodeName })
-  const roster = new Roster({ ...core, remoteCore })
+  const roster = new Roster({ ...core, remoteCore, presence })
   const messaging = messageServices(core, {
     roster,
     budgets,

@@ -5,6 +5,7 @@ import { outageRingCases } from './table/outage-ring-cases.ts'
 import { ownerCases } from './table/owner-cases.ts'
 import { playTable } from './table/play-table.ts'
 import { protocolCases } from './table/protocol-cases.ts'
+import { repeatCases } from './table/repeat-cases.ts'
 import { staffCases } from './table/staff-cases.ts'
 import { webhookCases } from './table/webhook-cases.ts'
 
@@ -18,6 +19,7 @@ test('the alarm table has no missed and no needless ring', { timeout }, async ()
     ...protocolCases,
     ...webhookCases,
     ...equipmentCases,
+    ...repeatCases,
     ...staffCases,
     ...lostSignalCases,
     ...outageRingCases,

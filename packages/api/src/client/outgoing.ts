@@ -29,7 +29,15 @@ export function messageFrame(
     ...(files === undefined ? {} : { files: [...files] }),
     ...(format && { format }),
     ...(threadOnly && { threadOnly }),
-    ...(ack && { ack: { withinMs: ack.withinMs, from: ack.from, ...(ack.rollCall && { rollCall: true }) } }),
+    ...(ack && {
+      ack: {
+        withinMs: ack.withinMs,
+        from: ack.from,
+        ...(ack.rollCall && { rollCall: true }),
+        ...(ack.eachRole && { eachRole: true }),
+        ...(ack.onShift && { onShift: true }),
+      },
+    }),
     ...(alarmKey === undefined ? {} : { alarmKey }),
     ...(occurrence === undefined ? {} : { occurrence }),
     ...(allClear && { allClear }),

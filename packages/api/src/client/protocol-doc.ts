@@ -49,7 +49,7 @@ const meanings: {
     threadOnly:
       'Shows the reply only in its thread. Ignored for alarms, all-clears, urgent messages and `@channel`.',
     files: 'IDs of up to 20 uploaded files; see [files](#files).',
-    ack: 'Asks for acknowledgement within `withinMs`, from `any` recipient or from `all`; `rollCall` makes the latter a roll call. Without `priority`, the message is then urgent.',
+    ack: 'Asks for acknowledgement within `withinMs`, from `any` recipient or from `all`; with `all`, `rollCall` makes it a roll call, `onShift` asks only the members who hold a duty role, and `eachRole` needs only 1 answer for each duty role of the channel. Without `priority`, the message is then urgent.',
     alarmKey:
       'The sender’s name for the condition. A message with the key of an open alarm joins that alarm.',
     occurrence:

@@ -58,7 +58,7 @@ export const fallbackReasons = [
 ] as const
 export type FallbackReason = (typeof fallbackReasons)[number]
 
-export type SilenceReason = 'shelved' | 'maintenance'
+export type SilenceReason = 'shelved' | 'maintenance' | 'delay'
 
 /** `outage`: the node that held the alarm was cut off from the person's. `backlog`: the pager had too many alarms. */
 export type SkipReason = UnreachableReason | SilenceReason | 'off-duty' | 'handed-back' | 'outage' | 'backlog'

@@ -13,6 +13,8 @@ export function clientSendOptions({
   ack,
   ackFrom = 'all',
   rollCall,
+  onShift,
+  eachRole,
   ...options
 }: SendOptions): ClientSendOptions {
   const { alarmKey, allClear } = options
@@ -28,11 +30,21 @@ export function clientSendOptions({
     )
   if (rollCall && (ack === undefined || ackFrom === 'any'))
     throw new HoldfastError('bad-request', 'A roll call needs a deadline in ack, and waits for everyone.')
+  if ((onShift || eachRole) && (ack === undefined || ackFrom === 'any'))
+    throw new HoldfastError('bad-request', 'onShift and eachRole need a deadline in ack, and ackFrom "all".')
+  if (eachRole && (rollCall || onShift))
+    throw new HoldfastError('bad-request', 'eachRole cannot be combined with rollCall or onShift.')
   return ack === undefined
     ? options
     : {
         ...options,
-        ack: { withinMs: parseDeadline(String(ack)), from: ackFrom, ...(rollCall && { rollCall }) },
+        ack: {
+          withinMs: parseDeadline(String(ack)),
+          from: ackFrom,
+          ...(rollCall && { rollCall }),
+          ...(onShift && { onShift }),
+          ...(eachRole && { eachRole }),
+        },
       }
 }
 
@@ -74,6 +86,7 @@ const alarmOf = (view: AlarmView): Alarm => ({
   ...(view.alarmKey !== undefined && { alarmKey: view.alarmKey }),
   ...(view.onDuty && { onDuty: view.onDuty }),
   ...(view.silencedUntil !== undefined && { silencedUntil: new Date(view.silencedUntil) }),
+  ...(view.roles && { roles: view.roles }),
   ...(view.standby && { standby: true }),
   ...(view.reopened && { reopened: true }),
   ...(view.actions && { actions: view.actions }),

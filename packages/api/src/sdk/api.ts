@@ -69,6 +69,10 @@ export interface SendOptions extends EditOptions {
   ackFrom?: 'any' | 'all'
   /** With `ack`: everyone answers "I am safe" or "I need help". */
   rollCall?: boolean
+  /** With `ack`: asks only the members who hold a duty role now, or everyone if nobody does. */
+  onShift?: boolean
+  /** With `ack`, and not for a roll call: 1 answer from each of the channel's duty roles completes the alarm. */
+  eachRole?: boolean
   /** Your name for the condition, of up to 200 characters. Your messages with one key belong to one alarm. */
   alarmKey?: string
   /** Your name for one period of the condition, such as its start time. With another value, a repeat is a new fault. */
@@ -113,6 +117,8 @@ export interface Alarm {
   onDuty?: string[]
   /** The end of the maintenance silence during which it neither rings nor escalates. */
   silencedUntil?: Date
+  /** With `eachRole`: the channel's duty roles, each with the display name of the person who has answered for it. */
+  roles?: { name: string; answeredBy: string | null }[]
   /** It must not ring this user, who can still acknowledge it. */
   standby?: true
   /** It was taken but not cleared, and asks for acknowledgement again. */

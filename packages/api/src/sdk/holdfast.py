@@ -96,7 +96,8 @@ class Client:
         self._members_due = time.monotonic()
 
     def send(self, channel, text, priority=None, reply=None, id=None, files=(), timeout=None, format=None,
-             ack=None, ack_from="all", alarm_key=None, all_clear=False, roll_call=False, thread_only=False):
+             ack=None, ack_from="all", alarm_key=None, all_clear=False, roll_call=False, thread_only=False,
+             on_shift=False, each_role=False):
         """Posts a text into a channel, by its name. Returns {"seq": …} when a node has stored it for good.
 
         During an outage, an edge node queues it and returns {"seq": 0, "pending": True}.
@@ -108,7 +109,8 @@ class Client:
 
         `ack="10m"` asks "all" recipients or "any" one (`ack_from`) for acknowledgement; the default priority is then "urgent" instead
         of "normal". Your messages with one `alarm_key` belong to one alarm, which `all_clear=True` closes.
-        With `roll_call=True`, everyone answers "I am safe" or "I need help".
+        With `roll_call=True`, everyone answers "I am safe" or "I need help". `on_shift=True` asks only the members who hold a
+        duty role, and `each_role=True` needs only 1 answer from each of the channel's duty roles.
         """
         if all_clear and not alarm_key:
             raise Refused("all_clear needs the alarm_key of the alarm.", "bad-request")
@@ -123,6 +125,12 @@ class Client:
             if ack is None or ack_from != "all":
                 raise Refused("A roll call needs a deadline in ack, and waits for everyone.", "bad-request")
             value["ack"]["rollCall"] = True
+        if on_shift or each_role:
+            if ack is None or ack_from != "all":
+                raise Refused('on_shift and each_role need a deadline in ack, and ack_from "all".', "bad-request")
+            if each_role and (roll_call or on_shift):
+                raise Refused("each_role cannot be combined with roll_call or on_shift.", "bad-request")
+            value["ack"]["onShift" if on_shift else "eachRole"] = True
         value |= {"alarmKey": alarm_key} if alarm_key else {}
         value |= {"allClear": True} if all_clear else {}
         return self._insist(lambda node: self._call(node, "messages.post", value), timeout)

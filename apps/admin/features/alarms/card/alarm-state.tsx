@@ -55,6 +55,7 @@ export function Countdown({ alarm }: { alarm: Alarm }) {
 function headline(alarm: Alarm): string | null {
   const { closed, ack, takenBy } = alarm
   if (closed === null && isRollCall(alarm)) return t`Roll call`
+  if (closed === null && ack.eachRole) return t`Waiting for each duty role`
   if (closed === null) return ack.from === 'all' ? t`Waiting for everyone to acknowledge` : null
   const time = timeIn(alarm, closed.at)
   switch (closed.reason) {
@@ -87,6 +88,13 @@ const escalatedText = ({ displayName }: NonNullable<Alarm['escalatedBy']>) =>
 const takenText = (alarm: Alarm, { displayName, at }: NonNullable<Alarm['takenBy']>) =>
   t`Taken by ${{ name: isolated(shownName(displayName)) }} at ${{ time: timeIn(alarm, at) }}`
 
+function roleText({ name, answeredBy }: NonNullable<Alarm['roles']>[number]): string {
+  const role = isolated(name)
+  return answeredBy === null
+    ? t`${role}: no answer`
+    : t`${role}: answered by ${{ name: isolated(shownName(answeredBy)) }}`
+}
+
 function OwnAnswer({ alarm }: { alarm: Alarm }) {
   if (alarm.seenSafeBy !== undefined && alarm.unsent === null)
     return <span>{t`Seen safe by ${{ name: isolated(shownName(alarm.seenSafeBy)) }}`}</span>
@@ -102,6 +110,7 @@ function SilenceText({ fault }: { fault: Fault }) {
   const until = silence?.until ?? fault.silencedUntil
   if (until === undefined) return null
   const time = shortTime(until)
+  if (until === fault.delayedUntil) return <span>{t`Rings at ${time} if the fault is still active`}</span>
   if (silence === undefined) return <span>{t`Maintenance until ${time}`}</span>
   const name = isolated(shownName(silence.by))
   return (
@@ -144,7 +153,10 @@ export function AlarmState({ alarm, origin }: { alarm: Fault; origin: ReactNode 
         <span>{escalatedText(alarm.escalatedBy)}</span>
       )}
       {canManage && helpRequests > 0 && <b>{helpText(helpRequests)}</b>}
-      {canManage && ack.from === 'all' && (
+      {alarm.roles?.map((role) => (
+        <span key={role.name}>{roleText(role)}</span>
+      ))}
+      {canManage && ack.from === 'all' && !ack.eachRole && (
         <span>
           {isRollCall(alarm) ? t`${count} of ${total} answered` : t`${count} of ${total} acknowledged`}
         </span>

@@ -25,8 +25,12 @@ export function useSilenceOf({ silence, channel, silencedUntil }: Fault): Fault[
   return silence ?? silences.find((each) => each.channel === channel && each.until === silencedUntil)
 }
 
-const SilenceName = ({ fault }: { fault: Fault }) =>
-  useSilenceOf(fault)?.shelved ? stateNames.silenced : t`Maintenance`
+function SilenceName({ fault }: { fault: Fault }) {
+  const silence = useSilenceOf(fault)
+  if (silence === undefined && fault.delayedUntil !== undefined && fault.delayedUntil === fault.silencedUntil)
+    return t({ message: 'Delayed', context: 'alarm state' })
+  return silence?.shelved ? stateNames.silenced : t`Maintenance`
+}
 
 export function StateLabel({ fault }: { fault: Fault }) {
   const state = stateOfFault(fault)

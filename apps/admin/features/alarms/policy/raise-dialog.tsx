@@ -89,11 +89,11 @@ function Confirmation({ template, onClose }: { template: AlarmTemplateView; onCl
         <dt>{t`Message`}</dt>
         <dd dir="auto">{text}</dd>
         <dt>{t`Recipients`}</dt>
-        <dd>{formatNumber(recipients)}</dd>
+        <dd>{ack.onShift ? t`The members who are on shift` : formatNumber(recipients)}</dd>
         <dt>{t`Deadline`}</dt>
         <dd>{ackText(ack)}</dd>
       </dl>
-      {ack.from === 'any' && <RingsFirst channel={channel} />}
+      {(ack.from === 'any' || ack.eachRole) && <RingsFirst channel={channel} />}
       {!isConnected && (
         <Alert isInline variant="warning" title={t`You are offline. The alarm is sent when you reconnect.`} />
       )}

@@ -1,5 +1,6 @@
 'use client'
 import { type AlarmPolicyView, alarmTemplate } from '@holdfast/api/contract/alarm-policy'
+import type { AckRequest } from '@holdfast/api/contract/alarm-state'
 import { formatDeadline } from '@holdfast/api/contract/duration'
 import { prioritySchema } from '@holdfast/api/contract/names'
 import { t } from '@lingui/core/macro'
@@ -14,10 +15,26 @@ import { TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { rebased, savePolicy } from './use-policy.ts'
 
+const recipientTerms = {
+  all: { from: 'all' },
+  onShift: { from: 'all', onShift: true },
+  rollCall: { from: 'all', rollCall: true },
+  shiftRollCall: { from: 'all', rollCall: true, onShift: true },
+  eachRole: { from: 'all', eachRole: true },
+  any: { from: 'any' },
+} as const
+type Recipients = keyof typeof recipientTerms
+
+function recipientsOf({ from, rollCall, eachRole, onShift }: AckRequest): Recipients {
+  if (from === 'any') return 'any'
+  if (rollCall) return onShift ? 'shiftRollCall' : 'rollCall'
+  return eachRole ? 'eachRole' : onShift ? 'onShift' : 'all'
+}
+
 const fields = z.object({
   text: alarmTemplate.shape.text,
   deadline: deadlineSchema,
-  from: z.enum(['any', 'all', 'rollCall']),
+  from: z.custom<Recipients>(),
   priority: prioritySchema,
 })
 type Values = z.input<typeof fields> & { name: string }
@@ -46,12 +63,11 @@ export function TemplateDialog(props: { policy: AlarmPolicyView; index: number; 
       ? {
           ...saved,
           deadline: formatDeadline(saved.ack.withinMs),
-          from: saved.ack.rollCall && saved.ack.from === 'all' ? ('rollCall' as const) : saved.ack.from,
+          from: recipientsOf(saved.ack),
         }
       : blank,
     send: async ({ deadline, from, ...rest }) => {
-      const terms = from === 'rollCall' ? ({ from: 'all', rollCall: true } as const) : { from }
-      const template = { ...rest, ack: { withinMs: deadline, ...terms } }
+      const template = { ...rest, ack: { withinMs: deadline, ...recipientTerms[from] } }
       const isEdited = ({ name }: { name: string }) => name === saved?.name
       const current = rebased(policy, ({ templates }) => templates.find(isEdited))
       const place = saved ? current.templates.findIndex(isEdited) : current.templates.length
@@ -93,6 +109,9 @@ export function TemplateDialog(props: { policy: AlarmPolicyView; index: number; 
         options={[
           { value: 'all', label: t`Everyone` },
           { value: 'rollCall', label: t`Everyone, as a roll call: “I am safe” or “I need help”` },
+          { value: 'onShift', label: t`Everyone on shift` },
+          { value: 'shiftRollCall', label: t`Everyone on shift, as a roll call` },
+          { value: 'eachRole', label: t`One person from each duty role` },
           { value: 'any', label: t`Any one recipient` },
         ]}
       />

@@ -25,6 +25,16 @@ export function urgencyTexts(urgency: Urgency) {
   const kind = kindOf(urgency)
   if (kind === 'important' && urgency.priority === 'urgent')
     return { label: t`Urgent`, description: t`Rings every recipient with a banner and sound.` }
+  if (urgency.ack?.eachRole)
+    return { ...kinds.alarm, description: t`Rings until one person from each duty role acknowledges.` }
+  if (urgency.ack?.onShift)
+    return {
+      ...kinds[kind],
+      description:
+        kind === 'rollCall'
+          ? t`Everyone on shift answers “I am safe” or “I need help”.`
+          : t`Rings until everyone on shift acknowledges.`,
+    }
   if (kind === 'alarm' && urgency.ack?.from === 'all')
     return { ...kinds.alarm, description: t`Rings until every recipient acknowledges.` }
   return kinds[kind]

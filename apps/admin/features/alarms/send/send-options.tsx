@@ -11,6 +11,7 @@ import { trpc } from '../../../lib/api.ts'
 import { formatDuration, formatList, formatNumber } from '../../../lib/format.ts'
 import type { Urgency } from '../../../live/outbox/draft.ts'
 import { RingsFirst } from '../duty/entry-points.tsx'
+import { useDutyRoles } from '../duty/use-duty-roles.ts'
 import css from './alarm-control.module.css'
 import { toneOf, urgencyTexts } from './alarm-control.tsx'
 
@@ -41,8 +42,8 @@ export function SendOptions({ channel, urgency, onChange, onClear }: SendOptions
         </button>
         <IconButton icon={<TimesIcon />} label={t`Send as an ordinary message`} onClick={onClear} />
       </div>
-      {isOpen && <Variants urgency={urgency} onChange={onChange} />}
-      {ack?.from === 'any' && <RingsFirst channel={channel} />}
+      {isOpen && <Variants channel={channel} urgency={urgency} onChange={onChange} />}
+      {(ack?.from === 'any' || ack?.eachRole) && <RingsFirst channel={channel} />}
       {isTimeCritical(urgency) && (
         <p role="status">
           <Unreachable channel={channel} />
@@ -52,8 +53,10 @@ export function SendOptions({ channel, urgency, onChange, onClear }: SendOptions
   )
 }
 
-function Variants({ urgency, onChange }: Pick<SendOptionsProps, 'urgency' | 'onChange'>) {
+function Variants({ channel, urgency, onChange }: Omit<SendOptionsProps, 'onClear'>) {
   const { ack, priority } = urgency
+  const { roles } = useDutyRoles()
+  const hasOwnRoles = roles.some((role) => role.ringsFirstIn.includes(channel))
   return (
     <div className={css.variants}>
       {ack && (
@@ -75,12 +78,42 @@ function Variants({ urgency, onChange }: Pick<SendOptionsProps, 'urgency' | 'onC
         <label>
           <input
             type="checkbox"
-            checked={ack.from === 'all'}
+            checked={ack.from === 'all' && !ack.eachRole}
             onChange={({ target }) =>
-              onChange({ priority, ack: { ...ack, from: target.checked ? 'all' : 'any' } })
+              onChange({ priority, ack: { withinMs: ack.withinMs, from: target.checked ? 'all' : 'any' } })
             }
           />
           {t`Everyone must acknowledge`}
+        </label>
+      )}
+      {ack && !ack.rollCall && (hasOwnRoles || ack.eachRole) && (
+        <label>
+          <input
+            type="checkbox"
+            checked={ack.eachRole === true}
+            onChange={({ target: { checked } }) =>
+              onChange({
+                priority,
+                ack: {
+                  withinMs: ack.withinMs,
+                  ...(checked ? { from: 'all', eachRole: true } : { from: 'any' }),
+                },
+              })
+            }
+          />
+          {t`Each duty role must acknowledge`}
+        </label>
+      )}
+      {ack?.from === 'all' && !ack.eachRole && (roles.length > 0 || ack.onShift) && (
+        <label>
+          <input
+            type="checkbox"
+            checked={ack.onShift === true}
+            onChange={({ target }) =>
+              onChange({ priority, ack: { ...ack, onShift: target.checked || undefined } })
+            }
+          />
+          {t`Ask only those on shift`}
         </label>
       )}
       <label>

@@ -23,7 +23,7 @@ const titles: Record<Exclude<TimelineEventName, 'sent' | 'delivered'>, string> =
   escalated: t({ message: 'Escalated', context: 'timeline' }),
   reminded: t({ message: 'Reminder', context: 'timeline' }),
   silenced: t({ message: 'In maintenance', context: 'timeline' }),
-  'silence-ended': t`Maintenance or shelving ended`,
+  'silence-ended': t`Maintenance, shelving or delay ended`,
   'on-duty': t({ message: 'On duty', context: 'timeline' }),
   fallback: t({ message: 'Rings everyone', context: 'timeline' }),
   skipped: t`Not rung`,
@@ -52,6 +52,7 @@ const deliveredTitles: Record<RungDevice, string> = {
 export function titleOf({ event, reason, device = 'browser' }: TimelineEvent): string {
   if (event === 'sent') return sentTitles[device]
   if (event === 'delivered') return deliveredTitles[device]
+  if (event === 'silenced' && reason === 'delay') return t({ message: 'Delayed', context: 'timeline' })
   return event === 'silenced' && reason === 'shelved'
     ? t({ message: 'Shelved', context: 'timeline' })
     : titles[event]
@@ -75,6 +76,7 @@ const skipTexts: Record<SkipReason, string> = {
   'handed-back': titles['handed-back'],
   shelved: t`The fault is shelved`,
   maintenance: titles.silenced,
+  delay: t`The alarm waits for its delay`,
   'not-connected': t`No pager or chat is connected`,
   'sound-blocked': t`The browser blocks the sound`,
   'not-responding': t`The tab does not respond`,

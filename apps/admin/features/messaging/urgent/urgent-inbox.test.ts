@@ -63,6 +63,27 @@ function tab(stored = new Map<string, string>()) {
   return { inbox, emit, setChannel, reconnect, answer, requests, bodies }
 }
 
+test('a new fault in a roll call is an urgent message only for a user who has already answered', () => {
+  const { emit, bodies } = tab()
+  const report = (text: string, mine: string) =>
+    emit('alarm', {
+      alarm: {
+        channel: 'c',
+        from: 'panel',
+        id: 'a',
+        mine,
+        text,
+        textSeq: 5,
+        joined: { id: text, at: Infinity },
+      },
+    })
+  report('Fire in hall 2', 'waiting')
+  report('Fire in hall 2', 'acknowledged')
+  report('Fire in hall 3', 'acknowledged')
+  report('Fire in hall 3', 'acknowledged')
+  expect(bodies()).toEqual(['Fire in hall 3'])
+})
+
 test('urgent messages of others stay until they are read or deleted, and follow edits', () => {
   const { emit, setChannel, bodies } = tab()
   for (const entry of [urgent(1), urgent(2), urgent(3), urgent(4, { from: 'me' })]) emit('entry', entry)

@@ -6,12 +6,15 @@
  * 2. Live entries add, edit and delete messages. Messages queued at an edge node count too.
  * 3. A message leaves when the read receipt passes it, or when it is opened in this browser. Opening does not move the
  *    receipt, which would report the skipped messages before it as read.
+ * 4. A new fault in a roll call that the user has answered counts as an urgent message, because no alarm waits for them.
  */
 
 import type { Client } from '@holdfast/api/client'
+import { type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { editedData } from '@holdfast/api/contract/message-data'
+import { nodeNow } from '../../../lib/clock.ts'
 import type { Items } from '../../../lib/storage/items.ts'
 import { waitsForReading } from '../../../live/channels/read-receipts.ts'
 import { type LiveState, lastRead, type WaitingMessage } from '../../../live/live-state.ts'
@@ -55,6 +58,9 @@ export class UrgentInbox {
   /** The request in progress, and the live entries that its answer may not reflect. */
   #loading: { channel: string; since: Entry[] } | null = null
   #retry: ReturnType<typeof setTimeout> | undefined
+  /** By alarm ID, the latest report that has joined an open roll call. */
+  readonly #joined = new Map<string, string>()
+  readonly #startedAt = nodeNow()
   #isStopped = false
   #state = noUrgent
 
@@ -92,6 +98,7 @@ export class UrgentInbox {
         else this.#revise(entry)
         this.#refresh()
       }),
+      client.on('alarm', ({ alarm }) => this.#noteRollCall(alarm)),
       client.on('gap', ({ channel }) => {
         this.#askedAbove.delete(channel)
         this.#refresh()
@@ -165,6 +172,23 @@ export class UrgentInbox {
       known.delete(oldest)
     }
     return true
+  }
+
+  #noteRollCall(alarm: AlarmView): void {
+    const { channel, from, joined, mine, text, textSeq } = alarm
+    const id = alarmId(alarm)
+    if (joined === undefined) return void this.#joined.delete(id)
+    const isNews = this.#joined.get(id) !== joined.id && joined.at > this.#startedAt
+    this.#joined.set(id, joined.id)
+    const key = `${id} ${joined.id}`
+    const known = this.#known.get(channel) ?? new Map<string, UrgentMessage>()
+    // An edge node receives the alarm before its text, so a later frame may complete the message.
+    if (mine !== 'acknowledged' || !(isNews || known.has(key))) return
+    this.#known.set(
+      channel,
+      known.set(key, { key, channel, from, at: joined.at, body: text, seq: textSeq || null }),
+    )
+    this.#publish()
   }
 
   #refresh(): void {

@@ -17,7 +17,7 @@ import { CommandError, UsageError } from '../errors.ts'
 import { note, print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { deadline } from '../time-arguments.ts'
-import { ackOf, rollCallHelp } from './ack-flags.ts'
+import { type AckFlags, ackOf, withAnswerFlags } from './ack-flags.ts'
 import {
   changesRules,
   defaultDelayMs,
@@ -36,10 +36,9 @@ interface TypedStep {
   roles?: string[]
 }
 
-interface TemplateFlags extends RemoteFlags {
+interface TemplateFlags extends RemoteFlags, AckFlags {
   requireAck: number
   ackFrom: 'any' | 'all'
-  rollCall?: true
   priority: Priority
 }
 
@@ -65,7 +64,7 @@ export function templateCommand(): Command {
     .description("List, add and remove a channel's alarm templates.")
     .addCommand(channelCommand('list', "List a channel's alarm templates.").action(listTemplates))
     .addCommand(
-      channelCommand('add', 'Add an alarm template.')
+      withAnswerFlags(channelCommand('add', 'Add an alarm template.'))
         .argument('<name>', 'name of the template', matching(alarmTemplate.shape.name))
         .argument('<text>', 'text of the alarm', matching(alarmTemplate.shape.text))
         .addOption(
@@ -74,7 +73,6 @@ export function templateCommand(): Command {
             .default(10 * 60_000, '10m'),
         )
         .option('--ack-from <who>', 'any (one recipient) or all', oneOf(['any', 'all']), 'all')
-        .option('--roll-call', rollCallHelp)
         .option('--priority <priority>', priorities.join(', '), oneOf(priorities), 'urgent')
         .action(addTemplate),
     )

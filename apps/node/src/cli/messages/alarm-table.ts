@@ -12,7 +12,7 @@ export const alarmColumns = (alarms: readonly AlarmView[]): Column<AlarmView>[] 
   { title: 'sent', value: (row) => dateTime(row.at) },
   { title: 'sender', value: (row) => row.senderName },
   { title: 'state', value: stateText },
-  { title: 'acknowledged', value: (row) => `${row.acknowledged} of ${row.recipients}`, right: true },
+  { title: 'acknowledged', value: answersText, right: true },
   { title: 'you', value: ownAnswer },
   ...(alarms.some(({ onDuty }) => onDuty) ? [{ title: 'on duty', value: onDutyText }] : []),
   {
@@ -20,6 +20,10 @@ export const alarmColumns = (alarms: readonly AlarmView[]): Column<AlarmView>[] 
     value: ({ text, grouped }) => excerpt(text, excerptLength) + (grouped > 0 ? ` (+${grouped})` : ''),
   },
 ]
+
+const answersText = ({ roles, acknowledged, recipients }: AlarmView): string =>
+  roles?.map(({ name, answeredBy }) => `${name}: ${answeredBy ?? 'no answer'}`).join(', ') ||
+  `${acknowledged} of ${recipients}`
 
 /** An alarm that someone else has taken no longer waits for the user. A cleared one does, although it has stopped ringing. */
 function ownAnswer(alarm: AlarmView): string | null {
@@ -43,14 +47,18 @@ export const wholeText = ({ text, earlierTexts = [] }: AlarmView): string =>
 /** The state, followed by its details. */
 export function stateText(alarm: AlarmView): string {
   const { state, closed, silencedUntil, reopened, reopensAt, summary, handedBackBy } = alarm
-  if (closed === null && silencedUntil) return `silenced until ${dateTime(silencedUntil)}`
+  if (closed === null && silencedUntil)
+    return `${silencedUntil === alarm.delayedUntil ? 'delayed' : 'silenced'} until ${dateTime(silencedUntil)}`
   if (state === 'cleared' && summary) return 'events during maintenance, unacknowledged'
   if (state === 'cleared') return `cleared, ${closed === null ? progressText(alarm) : 'unacknowledged'}`
   const cause = handedBackBy ? `handed back by ${handedBackBy.displayName}, ` : reopened ? 'reopened, ' : ''
   if (closed === null)
     return `ringing, ${summary ? 'events during maintenance, ' : cause}${progressText(alarm)}`
   if (state === 'ended') return `ended, ${closingText(alarm)}`
-  const closing = state === 'taken' && alarm.ack.from === 'all' ? 'taken by everyone' : closingText(alarm)
+  const closing =
+    state === 'taken' && alarm.ack.from === 'all'
+      ? `taken by ${alarm.roles ? 'each duty role' : 'everyone'}`
+      : closingText(alarm)
   return closing + (reopensAt ? `, reopens ${dateTime(reopensAt)}` : '')
 }
 

@@ -274,7 +274,8 @@ function lineOf(entry: ShownEntry, name: string): string {
   const reply = target === undefined ? '' : `${dim(`(reply to ${target})`)} `
   const written = entry.writtenAt === undefined ? '' : ` ${dim(`(written ${dateTime(entry.writtenAt)})`)}`
   const imported = entry.data?.imported ? ` ${dim('(imported)')}` : ''
-  const silenced = entry.data?.silenced ? `${dim('[silenced: maintenance]')} ` : ''
+  const cause = entry.data?.delayed ? 'delay' : 'maintenance'
+  const silenced = entry.data?.silenced ? `${dim(`[silenced: ${cause}]`)} ` : ''
   return `${head}  ${silenced}${urgent}${alarmMark(entry)}${reply}${body}${imported}${written}`
 }
 

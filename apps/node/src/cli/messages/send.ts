@@ -200,7 +200,8 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
     throw error
   }
   await tellOfUnreachedRoles(remote.api, to, body)
-  if (ack && !ack.rollCall && flags.ackFrom === undefined) await hintAtRingFirst(remote.api, to)
+  if (ack && !(ack.rollCall || ack.eachRole || ack.onShift) && flags.ackFrom === undefined)
+    await hintAtRingFirst(remote.api, to)
   if (ack) await tellOfUnreachable(remote.api, { channel: to, priority: options.priority })
 }
 

@@ -39,6 +39,7 @@ const skipTexts: Record<SkipReason, string> = {
   'handed-back': 'has handed the alarm back',
   shelved: 'the fault is shelved',
   maintenance: 'silenced for maintenance',
+  delay: 'the alarm waits for its delay',
   'not-connected': 'unreachable: no pager or chat is connected',
   'sound-blocked': 'unreachable: the browser blocks the sound',
   'not-responding': 'unreachable: the tab does not respond',

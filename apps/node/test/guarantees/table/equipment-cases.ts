@@ -235,14 +235,14 @@ export const equipmentCases: Case[] = [
   {
     ...{
       id: 'roll',
-      title: 'further detectors join the roll call, and a request for help escalates',
+      title: 'further detectors join the roll call and ring, and a request for help escalates',
       members: 'ab',
       escalates: true,
     },
     alarmRule: { ack: { withinMs: 600_000, from: 'all', rollCall: true }, minPriority: 'normal' },
     steps: [
       ...[ring('ab', detector(11), 'FIRE detector 11'), quiet({ t: 'acknowledge', by: 'a', answer: 'safe' })],
-      ...[12, 13, 14].map((number) => quiet(detector(number), { forS: 4, may: 'b' })),
+      ...[12, 13, 14].map((number) => ring('ab', detector(number), `detector ${number}`)),
       ring('c', { t: 'acknowledge', by: 'b', answer: 'help' }, 'needs help'),
     ],
   },

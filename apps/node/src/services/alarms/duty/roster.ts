@@ -1,7 +1,9 @@
+import type { AckRequest } from '@holdfast/api/contract/alarm-state'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
 import type Database from 'better-sqlite3'
 import type { RemoteCore } from '../../../data/standing.ts'
 import type { FacilityTime } from '../../../log/facility-time.ts'
+import type { DutyData } from '../../../state/alarms/alarm.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { canHold, isDutyOperation, isSilenceOperation, storedRoles } from '../../../state/duty/admit.ts'
@@ -16,6 +18,7 @@ import {
 } from '../../../state/duty/silences.ts'
 import type { PendingEffect } from '../../../state/effects.ts'
 import type { Operation } from '../../../state/operations/codec.ts'
+import type { Presence } from '../../devices/presence/presence.ts'
 import type { DutyContext, RoleMention } from '../../messaging/messages/message-data.ts'
 import { afterHandover, type Period, periodsOf } from './schedule.ts'
 import { dayMs } from './zoned-time.ts'
@@ -27,6 +30,7 @@ interface RosterOptions {
   db: Database.Database
   clock: Pick<FacilityTime, 'now' | 'offMs'>
   remoteCore: Pick<RemoteCore, 'state'> | null
+  presence: Pick<Presence, 'reachOf'>
 }
 
 interface Schedule {
@@ -157,8 +161,10 @@ export class Roster implements DutyContext {
     return { id: role.id, holders: this.holders([role]), servesChannel }
   }
 
-  complete(operation: Operation): Operation {
+  complete(sent: Operation): Operation {
     const { directory, clock, remoteCore } = this.#o
+    const duty = this.#dutyData(sent)
+    const operation = duty ? { ...sent, data: { ...sent.data, ...duty } } : sent
     if (remoteCore !== null) {
       // The core marks a message when it stores it, but a queued one must be silent before.
       const sender = directory.peopleByNo.get(operation.personNo)
@@ -174,6 +180,27 @@ export class Roster implements DutyContext {
     if (!role) return operation
     const until = this.#endOfTake(role, operation, Math.min(operation.writtenAt ?? Infinity, clock.now()))
     return { ...operation, data: { ...operation.data, until } }
+  }
+
+  #dutyData({ name, channelNo, data, writtenAt }: Operation): DutyData | undefined {
+    const { directory, clock, presence } = this.#o
+    if (name === 'acknowledge') {
+      const channel = directory.channelsByNo.get(channelNo)
+      const isReachable = (no: number) =>
+        channel?.members.has(no) && presence.reachOf(directory.peopleByNo.get(no)?.id ?? '', channel) !== null
+      const duty = this.ringFirst(channel?.id ?? '').map((role) => {
+        const holders = this.holders([role])
+        return { role: role.id, holders, reachable: holders.filter(isReachable) }
+      })
+      return duty.length > 0 ? { duty } : undefined
+    }
+    // A doubtful clock could select the wrong shift, so everyone is asked.
+    if (name !== 'send' || !(data?.ack as AckRequest | undefined)?.onShift || this.doubtsClock)
+      return undefined
+    // An alarm that was queued at a site has asked the shift of that time.
+    const at = Math.min(writtenAt ?? Infinity, clock.now())
+    const ids = new Set(this.roles().flatMap((role) => this.periods(role, at, at + 1)[0]?.people ?? []))
+    return { onShift: [...ids].flatMap((id) => directory.people.get(id)?.no ?? []).sort((a, b) => a - b) }
   }
 
   #endOfTake(role: DutyRole, { data }: Operation, at: number): number | null {

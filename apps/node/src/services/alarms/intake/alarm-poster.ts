@@ -14,6 +14,7 @@ import { type ClientPosterOptions, postForClient } from './client-poster.ts'
 import type { Drops } from './drops.ts'
 import { AlarmHistory } from './history/alarm-history.ts'
 import { type History, historyLimits, type Lookup } from './history/entry.ts'
+import { ReturnWatch } from './history/return-watch.ts'
 import { SiteHistory } from './history/site-history.ts'
 import { alarmFields, callerOf, delayNotes, inChannel, outdatedNote } from './message-fields.ts'
 import { postReport } from './post-report.ts'
@@ -57,6 +58,7 @@ export class AlarmPoster {
   readonly #o: AlarmPosterOptions
   readonly history: History
   readonly requests: RequestPoster
+  readonly returns: ReturnWatch
   /** This node has applied everything that the cluster committed before this monotonic time. */
   #currentAt = Number.NEGATIVE_INFINITY
 
@@ -65,6 +67,7 @@ export class AlarmPoster {
     this.#o = options
     this.history = options.isEdge ? new SiteHistory(options) : new AlarmHistory(options)
     this.requests = new RequestPoster(options, this.history)
+    this.returns = new ReturnWatch(options, this.history)
   }
 
   appliedSeqs(alarm: SpooledAlarm): Record<string, number> {
@@ -108,6 +111,8 @@ export class AlarmPoster {
         this.#postTo(channel, delivery, attachments).catch((error) => void errors.push(error)),
       ),
     )
+    for (const [n, channel] of this.#isCluster ? missing.entries() : [])
+      this.returns.note(alarm, channel, outcomes[n] === 'repeat')
     if (errors.length > 0) throw errors.find(isTemporary) ?? errors[0]
     // An edge node may have stopped between posting the text and spooling its attachments.
     const mayOweFiles = this.#o.isEdge && alarm.isRetry && alarm.kind !== 'attachments'

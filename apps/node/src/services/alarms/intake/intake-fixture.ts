@@ -137,7 +137,14 @@ export class TestFacility {
       const state = message.allClear ? 'ended' : index < this.taken ? 'taken' : 'ringing'
       const members = fault?.members ?? (occurrence === undefined ? [] : [['', occurrence]])
       return {
-        ...{ id: `p_1 ${id}`, state, digest: digests[index], ack, reportedAt: at, clearedAt: null },
+        ...{
+          id: `p_1 ${id}`,
+          state,
+          digest: digests[index],
+          ack,
+          reportedAt: at,
+          clearedAt: message.allClear ? at : null,
+        },
         ...{ priority: priorities.indexOf(message.priority ?? 'normal'), fault: { ...fault, members } },
         ...{ closed: state === 'ringing' ? null : { at }, taken: state === 'taken' ? { at } : null },
       }

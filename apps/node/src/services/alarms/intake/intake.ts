@@ -116,6 +116,7 @@ export class Intake implements Part {
   readonly #drops: Drops
   readonly #alerts: InputAlerts
   readonly #dispatcher: Dispatcher
+  readonly #returns: AlarmPoster['returns']
   readonly #announcer: SpoolAnnouncer
   readonly #checkRestored: (ports: Record<string, number>) => void
   readonly #udpDrops = new UdpDrops()
@@ -160,6 +161,7 @@ export class Intake implements Part {
     }
     const poster = new AlarmPoster({ ...shared, journal: spool.journal })
     const hasToken = (id: string) => this.#hasToken(this.#devicePrograms().get(id))
+    this.#returns = poster.returns
     this.#dispatcher = new Dispatcher({ ...shared, spool, poster, hasToken })
     this.known = new KnownFaults({ ...options, reportOf: reportOfMessage })
     this.submitter = new Submitter({
@@ -205,6 +207,7 @@ export class Intake implements Part {
     // Syslog has no refusal, but its senders notice a closed port. An edge node may be accepted again.
     if (this.#o.standing.isRemoved() && !this.#o.isEdge) this.ports.stop()
     this.#dispatcher.confirmOverdue()
+    for (const alarm of this.#returns.takeOvertaken()) void this.#dispatcher.add(alarm, null)
     this.#alerts.update()
     this.#checkRestored(this.status().inputPorts)
     await this.spool.journal.flush()

@@ -118,6 +118,46 @@ test.each([false, true])('a repeat is dropped only while it would be counted (ed
   expect(await storedAfter(tripped)).toBe(3)
 })
 
+test('the first report of a taken fault after a restart is no repeat', async () => {
+  const { facility } = withRule()
+  facility.source.rules = [{ when: {}, do: 'ring', key: 'pump', repeats: true }]
+  const first = facility.start()
+  await syslog(first, tripped)
+  facility.taken = 1
+  await first.intake.stop()
+  facility.clock.advance(10_000)
+  const second = facility.start()
+  for (const line of [tripped, tripped.replace('1 tripped', '1 stalled')]) await syslog(second, line)
+  expect(facility.log.map(({ fault }) => fault.begins)).toEqual([undefined, true, undefined])
+})
+
+test('the time in the spool counts towards a delay, unless the fault cleared in time', async () => {
+  const { facility } = withRule()
+  facility.source.rules = [
+    { when: { contains: ['tripped'] }, do: 'ring', key: '{before}', delayMs: 60_000 },
+    { when: { contains: ['running'] }, do: 'clear', key: '{before}' },
+  ]
+  const node = facility.start({ sleepsTakeTime: false })
+  facility.isolated.add(1)
+  const steps = [
+    ['A tripped', 10],
+    ['A running', 0],
+    ['B tripped', 70],
+    ['B running', 0],
+    ['C tripped', 40],
+    ['D tripped', 20],
+  ]
+  for (const [text, waitS] of steps) {
+    await node.send(text, { protocol: 'syslog' })
+    facility.clock.advance(waitS * 1000)
+  }
+  facility.isolated.delete(1)
+  facility.clock.advance(1000)
+  await node.drained()
+  const delays = facility.log.filter(({ ack }) => ack).map(({ fault }) => fault.delayMs)
+  expect(delays).toEqual([60_000, undefined, undefined, 39_000])
+})
+
 test('rules ring and clear below warning, and every input is logged', async () => {
   const facility = new TestFacility()
   const rule = (words: string, action: string) => ({

@@ -20,7 +20,7 @@ import { AlarmRouter } from './routing/alarm-router.ts'
 import { receiptKey } from './routing/hearing.ts'
 
 const [second, hour] = [1000, 3_600_000]
-const [olga, anna, cara] = [1, 2, 4]
+const [olga, anna, ben, cara] = [1, 2, 3, 4]
 const [channel, target, role] = [idOf('c', 1), idOf('c', 2), idOf('dr', 1)]
 
 async function runtime() {
@@ -54,10 +54,10 @@ async function runtime() {
       perform(personNo, { t: 'send', ...frame })
       done(null)
     }
+    const presence = new Presence({ directory, clock, site: 'core' })
     const options = {
-      ...{ db, clock, directory, ages, remoteCore: null },
-      presence: new Presence({ directory, clock, site: 'core' }),
-      roster: new Roster({ directory, db, clock, remoteCore: null }),
+      ...{ db, clock, directory, ages, presence, remoteCore: null },
+      roster: new Roster({ directory, db, clock, presence, remoteCore: null }),
       alerts: new Alerts(clock),
       conversations: { sentBefore: () => null, send: performFor, perform: performFor },
       log: { readIndex: async () => {} },
@@ -386,4 +386,80 @@ test('waiting, overdue and silenced alarms are not examined while nothing is due
   using ageMs = vi.spyOn(AlarmAges.prototype, 'ageMs')
   expect(count(await after(50 * second))).toBe(4)
   expect([route.mock.calls, ageMs.mock.calls]).toEqual([[], []])
+})
+
+test('a delay outlasts a restart, and the deadline counts from its end', async () => {
+  const { setPolicy, send, after, around, crash } = await runtime()
+  setPolicy({ steps: [step(0)] })
+  send(10 * second, { fault: { delayMs: 60 * second } })
+  await after(20 * second)
+  await crash()
+  expect(await around(40 * second, isSilenced)).toEqual([true, false])
+  expect(await around(10 * second, count)).toEqual([1, 2])
+})
+
+/** Anna holds the first role, and Ben the second. Cara is off duty. */
+async function team(connected = [anna, ben, cara]) {
+  const tools = await runtime()
+  const { control, perform, connect, after, ringing, confirm } = tools
+  for (const [n, holder] of [anna, ben].entries()) {
+    const [id, name] = [idOf('dr', n + 1), `role${n}`]
+    control('duty.create', { id, name, handle: name, channel, timeZone: 'UTC', ringFirst: true })
+    perform(holder, { t: 'takeDuty', role: id })
+  }
+  for (const personNo of connected) connect(personNo)
+  const raise = (more) => tools.send(0, { ack: { withinMs: 60 * second, from: 'all', ...more } })
+  /** The people whom an alarm rings after this time. */
+  const rung = async (ms = 0) => {
+    await after(0)
+    for (const personNo of connected) confirm(personNo)
+    await after(ms)
+    return [anna, ben, cara].filter((no) => ringing(no).some(({ alarm }) => alarm.escalates === null))
+  }
+  return { ...tools, raise, rung, answer: (by, { seq }) => perform(by, { t: 'acknowledge', seq }) }
+}
+
+test("each role's answer stops only its own holders, and that of an off-duty member none", async () => {
+  const { raise, rung, answer, after } = await team()
+  const alarm = raise({ eachRole: true })
+  expect(await rung(40 * second)).toEqual([anna, ben])
+  answer(anna, alarm)
+  expect(await rung()).toEqual([ben])
+  answer(cara, alarm)
+  expect(await rung()).toEqual([ben])
+  answer(ben, alarm)
+  expect(await after(0)).toEqual([])
+})
+
+test('a member stands in for a role whose holder is unreachable', async () => {
+  const { raise, rung, answer, after } = await team([anna, cara])
+  const alarm = raise({ eachRole: true })
+  expect(await rung(30 * second)).toEqual([anna, ben, cara])
+  answer(cara, alarm)
+  expect(await rung()).toContain(anna)
+  answer(anna, alarm)
+  expect(await after(0)).toEqual([])
+})
+
+test('the deadline escalates with the role that has not answered', async () => {
+  const { raise, rung, answer, after, setPolicy } = await team()
+  setPolicy({ steps: [step(0)] })
+  const alarm = raise({ eachRole: true })
+  answer(anna, alarm)
+  expect(await rung(60 * second)).toEqual([ben, cara])
+  expect((await after(0))[1].text).toContain('No answer for these duty roles when this was sent: role1.')
+  answer(cara, alarm)
+  expect(await after(0)).toEqual([])
+})
+
+test('a roll call of those on shift waits only for the holders, or for everyone if there are none', async () => {
+  const { raise, rung, answer, after, perform } = await team()
+  const alarm = raise({ rollCall: true, onShift: true })
+  expect([await rung(), [...(await after(0))[0].recipients]]).toEqual(Array(2).fill([anna, ben]))
+  for (const personNo of [anna, ben]) answer(personNo, alarm)
+  expect(await after(0)).toEqual([])
+  for (const [n, holder] of [anna, ben].entries())
+    perform(holder, { t: 'releaseDuty', role: idOf('dr', n + 1) })
+  raise({ rollCall: true, onShift: true })
+  expect(await rung()).toEqual([anna, ben, cara])
 })

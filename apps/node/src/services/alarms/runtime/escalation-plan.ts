@@ -76,7 +76,9 @@ export class EscalationPlan {
         : [],
     )
     const isAnyoneMissing = this.missing(current).next().done === false
-    if (alarm.taken !== null && (alarm.isEscalationTaken || !isAnyoneMissing)) return chains
+    // An open alarm with `eachRole` lacks a role's answer, even if every member has answered.
+    const isSettled = alarm.isEscalationTaken || (!isAnyoneMissing && !alarm.ack.eachRole)
+    if (alarm.taken !== null && isSettled) return chains
     const timer = timerOf(alarm)
     const requestedStep = alarm.escalatedEarly?.step ?? 0
     const hasStarted =

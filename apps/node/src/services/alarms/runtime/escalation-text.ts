@@ -15,6 +15,7 @@ import {
 } from '@holdfast/api/contract/node-text'
 import type { HelpRequest } from '../../../state/alarms/alarm.ts'
 import { alarmText } from '../../../state/alarms/alarm-view.ts'
+import { unansweredRoles } from '../../../state/alarms/role-answers.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { fileQuoteOf, fitted, quoteOf } from '../../../state/references/text-parts.ts'
 import type { BoardAlarm } from './alarm-board.ts'
@@ -63,7 +64,10 @@ export function escalationText(
       ]),
     )
   if (alarm.grouped > 0) notes.push(msg`It has ${alarm.grouped + 1} messages.`)
-  if (alarm.ack.from === 'all' && missing.length > 0) {
+  const roles = alarm.ack.eachRole ? unansweredRoles(directory, alarm).map(({ name }) => name) : []
+  if (roles.length > 0)
+    notes.unshift(msg`No answer for these duty roles when this was sent: ${joinTexts(roles, ', ')}.`)
+  else if (alarm.ack.from === 'all' && missing.length > 0) {
     const people = missing
       .map(person)
       .sort((a, b) => Number(inEnglish(a) > inEnglish(b)) - Number(inEnglish(a) < inEnglish(b)))

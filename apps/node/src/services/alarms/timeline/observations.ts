@@ -14,7 +14,7 @@ export const batchLimits = {
 
 const name = z.string().max(200)
 const time = z.int().min(0)
-const silence = z.enum(['shelved', 'maintenance'])
+const silence = z.enum(['shelved', 'maintenance', 'delay'])
 const device = z.enum(['pager', 'browser', 'terminal'])
 const kind = <Event extends string, Shape extends z.ZodRawShape>(event: Event, detail: Shape) =>
   z.object({

@@ -148,7 +148,8 @@ export class RoutingWatch implements BoardListener {
     const silence = roster
       .silences(original.ref.channel)
       .find((each) => each.until === endsAt && matches(each, subjectOf(original.alarm)))
-    const reason = silence?.shelved ? 'shelved' : 'maintenance'
+    const isDelay = silence === undefined && endsAt === original.alarm.fault?.delayedUntil
+    const reason = isDelay ? 'delay' : silence?.shelved ? 'shelved' : 'maintenance'
     const author = directory.people.get(silence?.by ?? '')
     timeline.note(alarm.id, { event: 'silenced', reason, endsAt }, at, author ? [author.no] : [])
     return reason

@@ -116,6 +116,13 @@ export class AlarmHistory implements History {
     return this.#read('latest', { ...rangeOf(alarm, channel), limit: 1 })[0]?.seq ?? 0
   }
 
+  foreignAllClearAt(alarm: Received, channel: string): number | undefined {
+    const latest = this.#read('withKey', { ...rangeOf(alarm, channel), key: prefixGlob(alarm.key) }).at(-1)
+    return latest?.allClear && !this.#claims.rows.has(latest.id)
+      ? (latest.receivedAt ?? undefined)
+      : undefined
+  }
+
   advance({ request }: Received, _channel: string, message: Stored): void {
     if (request) return
     const claims = this.#claims

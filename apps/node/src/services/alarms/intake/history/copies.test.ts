@@ -107,3 +107,13 @@ test('a node that is slightly behind waits for the next message before it posts 
   await second.drained()
   expect(facility.texts()).toEqual(['down', 'up'])
 })
+
+test.each([
+  [0, 'FCF'],
+  [1000, 'FC'],
+])(
+  'a dropped repeat is posted if another node received an all-clear %i ms after it: %s',
+  async (ms, expected) => {
+    expect(await stored(`F2 10 F2 ${ms / 1000} C1`)).toBe(expected)
+  },
+)

@@ -58,6 +58,8 @@ export interface History {
   lookUp(alarm: Received, channel: string, queue: readonly SpooledAlarm[]): Lookup
   /** The sequence number of the stream's latest message at this node. */
   appliedSeq?(alarm: SpooledAlarm & Pick<Received, 'program'>, channel: string): number
+  /** If the latest message about the alarm's fault is an all-clear that only other nodes have received: its time of receipt. */
+  foreignAllClearAt?(alarm: Received, channel: string): number | undefined
   /** Records that this node has received the alarm of a message. */
   advance(alarm: Received, channel: string, message: Stored): void
 }

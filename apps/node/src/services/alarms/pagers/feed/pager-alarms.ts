@@ -7,6 +7,7 @@ import type Database from 'better-sqlite3'
 import { type Alarm, helpId } from '../../../../state/alarms/alarm.ts'
 import { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
 import { accessTo, alarmRefOf, mayManage } from '../../../../state/alarms/alarm-view.ts'
+import { isAnnounced } from '../../../../state/alarms/roll-call.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import { matches, subjectOf } from '../../../../state/duty/silences.ts'
 import type { Roster } from '../../duty/roster.ts'
@@ -209,11 +210,24 @@ export class PagerAlarms {
   /** The silent page for an alarm that ended before the pager had it; none for an edit or a queued repeat. */
   endedPages(page: Page, alarm: Alarm, personNo = 0): Page[] {
     const { entry } = page
+    if (this.isNewsAfterAnswer(page, alarm, personNo)) return [page]
+    // A roll call of those on shift does not concern the others.
+    if (this.#o.liveAlarms.open.get(alarm.id)?.recipients.has(personNo) === false && alarm.ack.onShift)
+      return []
     if (entry.kind === 'edit' || (entry.seq === 0 && !opens(entry, alarm))) return []
     if (entry.data?.silenced || this.#standby(alarm, personNo, english) !== undefined) return []
     if (this.#hasLaterStep(alarm.id, personNo) || this.#hasReturned(alarm)) return []
     const outcomeIn = (say: Say) => this.#items.outcome(alarm, personNo, say)
     return [{ ...page, outcome: outcomeIn(english), outcomeIn }]
+  }
+
+  /** Whether a report has joined a roll call that the user has answered. No alarm rings them, so it is delivered as a message. */
+  isNewsAfterAnswer({ entry }: Page, alarm: Alarm, personNo: number): boolean {
+    return (
+      alarm.closed === null &&
+      isAnnounced(alarm, entry.id) &&
+      this.#o.liveAlarms.hasAcknowledged(alarm.id, personNo)
+    )
   }
 
   /** Whether an alarm without a notification still waits for the user. That of an escalation then stands for it. */
@@ -267,6 +281,9 @@ export class PagerAlarms {
     const current = liveAlarms.open.get(id)
     if (current === undefined || current.routing.isHeard || rings(current.routing, personNo)) return undefined
     const { alarm, routing } = current
+    if (routing.silencedUntil === alarm.fault?.delayedUntil) return say(msg`Delayed`)
+    if (routing.silencedUntil === null && alarm.fault?.roleAnswers)
+      return say(msg`Answered for your duty role`)
     if (routing.silencedUntil === null)
       return alarm.handedBack ? this.#items.handedBack(alarm.handedBack.personNo, say) : say(msg`Handed over`)
     // An escalation shares the silence of its original.

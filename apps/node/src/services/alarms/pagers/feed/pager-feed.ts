@@ -10,6 +10,7 @@ import type { StateView } from '../../../../data/state-view.ts'
 import { Job } from '../../../../platform/jobs/job.ts'
 import type { TimeSlices } from '../../../../platform/time-slices.ts'
 import { covers, isReplacedCopy } from '../../../../state/alarms/alarm.ts'
+import { isAnnounced } from '../../../../state/alarms/roll-call.ts'
 import type { EntriesEffect, PendingEffect } from '../../../../state/effects.ts'
 import { facilitySettings } from '../../../../state/facility-settings.ts'
 import { keyOf } from '../../../../state/record-key.ts'
@@ -435,18 +436,25 @@ export class PagerFeed implements Part {
       this.#sources.late?.arrived(page.entry.at)
       const alarm = this.#context.alarms.alarmOf(page)
       if (alarm === undefined) messages.push(page)
-      else this.#dispatch.page(alarm.id, page)
+      else {
+        this.#dispatch.page(alarm.id, page)
+        if (isAnnounced(alarm, page.entry.id))
+          this.#sendMessages([page], (personNo) =>
+            this.#context.alarms.isNewsAfterAnswer(page, alarm, personNo),
+          )
+      }
     }
     this.#sendMessages(messages)
   }
 
-  #sendMessages(pages: readonly Page[]): void {
+  #sendMessages(pages: readonly Page[], isFor = (_personNo: number) => true): void {
     const channel = this.#o.directory.channels.get(pages[0]?.entry.channel ?? '')
     if (channel === undefined) return
     this.forwarder.sendMessages(pages)
     this.#subscriptions.each(this.#subscriptions.near(channel), (subscription) => {
       for (const page of pages)
-        if (this.#sources.rules.rings(page, subscription.pager)) subscription.page(page)
+        if (isFor(subscription.pager.personNo) && this.#sources.rules.rings(page, subscription.pager))
+          subscription.page(page)
     })
   }
 }

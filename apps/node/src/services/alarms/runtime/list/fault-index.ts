@@ -9,7 +9,7 @@ import { heartbeatAlarmKey } from '@holdfast/api/contract/heartbeats'
 import { limits } from '@holdfast/api/contract/limits'
 import { priorities } from '@holdfast/api/contract/names'
 import type { Clock } from '../../../../platform/clock.ts'
-import type { Alarm } from '../../../../state/alarms/alarm.ts'
+import { type Alarm, isDelayed } from '../../../../state/alarms/alarm.ts'
 import type { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
 import { alarmLimits, isWaiting, stateOf } from '../../../../state/alarms/alarm-states.ts'
 import { firstTextSeq } from '../../../../state/alarms/alarm-view.ts'
@@ -177,6 +177,11 @@ export class FaultIndex {
       silenced: [],
     }
     const escalations: ActiveFault[] = []
+    const delays = new Map(
+      alarms
+        .filter((alarm) => alarm.closed === null && alarm.help.length === 0 && isDelayed(alarm, now))
+        .map(({ id, fault }) => [id, fault?.delayedUntil ?? now]),
+    )
     let firstSeq = Infinity
     for (const alarm of alarms) {
       const { escalates, at, seq } = alarm
@@ -188,7 +193,7 @@ export class FaultIndex {
         silence,
         at,
         seq,
-        faultState: faultStateOf(state, silence !== undefined) as ActiveFaultState,
+        faultState: faultStateOf(state, silence !== undefined || delays.has(alarm.id)) as ActiveFaultState,
         priority: priorities[alarm.priority] ?? 'normal',
         isAboutPeople: alarm.ack.rollCall === true || alarm.help.length > 0 || alarm.escalatedHelp !== null,
       }
@@ -197,7 +202,7 @@ export class FaultIndex {
       firstSeq = Math.min(firstSeq, firstTextSeq(alarm))
     }
     for (const faults of [...Object.values(byState), escalations]) faults.sort(compareFaults)
-    const changesAt = Math.min(...[...silences.values()].flat().map(({ until }) => until))
+    const changesAt = Math.min(...[...silences.values()].flat().map(({ until }) => until), ...delays.values())
     return { byState, escalations, firstSeq, changesAt }
   }
 }

@@ -227,20 +227,20 @@ export class AlarmRouter {
     if (previous?.fallback) return previous
     // Nobody can acknowledge it here, and the people on duty may be connected to another node.
     if (current.unstored || this.#isStranded(alarm)) return fallback.outage
-    if (alarm.ack.from === 'all') return fallback['for-everyone']
+    if (alarm.ack.from === 'all' && !alarm.ack.eachRole) return fallback['for-everyone']
     if (isOverdue) return alarm.escalatedEarly ? fallback.escalated : fallback.overdue
     const isAsked = (no: number) => recipients.has(no) && no !== alarm.handedBack?.personNo
-    const holders = [
-      ...new Set(this.#rolesOf(current, channelId).flatMap((role) => this.#dutyOf(role).holders)),
-    ].filter(isAsked)
+    const byRole = this.#rolesOf(current, channelId).map((role) => this.#dutyOf(role).holders.filter(isAsked))
+    const holders = [...new Set(byRole.flat())]
+    const awaited = alarm.ack.eachRole ? this.#weakest(byRole, alarm) : holders
     const { people = [], groups, channel } = current.data?.mentions ?? {}
-    if (holders.length === 0) return alarm.handedBack ? fallback['handed-back'] : fallback['nobody-on-duty']
+    if (awaited.length === 0) return alarm.handedBack ? fallback['handed-back'] : fallback['nobody-on-duty']
     if (groups || channel) return fallback.mention
     const mentioned = people.flatMap((id) => directory.people.get(id)?.no ?? []).filter(isAsked)
     const onDuty = [...new Set([...holders, ...mentioned])]
     const same = previous?.onDuty?.join() === onDuty.join() ? previous : undefined
     const served = directory.channels.get(channelId)
-    const holderIds = holders.map((no) => directory.peopleByNo.get(no)?.id ?? '')
+    const holderIds = awaited.map((no) => directory.peopleByNo.get(no)?.id ?? '')
     const now = clock.monotonic()
     const unconfirmed = this.#unconfirmed(alarm, holderIds, same?.unconfirmed)
     const isReachable = holderIds.some((id) => presence.reachOf(id, served) !== null)
@@ -263,19 +263,33 @@ export class AlarmRouter {
     return isSame && same.unreachableSince !== undefined ? same : { ...routing, unreachableSince }
   }
 
+  /** The holders of the role that is furthest from an answer. If each role must answer, that one decides the fallback. */
+  #weakest(byRole: readonly number[][], alarm: Alarm): number[] {
+    const { directory, presence } = this.#o
+    const channel = directory.channelsByNo.get(alarm.channelNo)
+    const received = Object.values(presence.receipts.of(receiptKey(alarm), alarm.id))
+    const lacks = (has: (id: string) => boolean) => (holders: number[]) =>
+      !holders.some((no) => has(directory.peopleByNo.get(no)?.id ?? ''))
+    return (
+      byRole.find(lacks(() => true)) ??
+      byRole.find(lacks((id) => presence.reachOf(id, channel) !== null)) ??
+      byRole.find(lacks((id) => received.some((ids) => ids.has(id)))) ??
+      byRole.flat()
+    )
+  }
+
   /** An alarm that has just arrived shows that the outage is over, although the node may not have noticed yet. */
   #isStranded(alarm: Alarm): boolean {
     const { presence, ages } = this.#o
     return presence.isIsolated && ages.ageMs(revisionId(alarm)) >= outageAfterMs
   }
 
+  /** A delay is a silence of 1 alarm. */
   #silencedUntil({ alarm }: Routed, channelId: string): number | null {
     const { roster, clock } = this.#o
-    const silences = roster.silences(channelId)
-    if (silences.length === 0) return null
-    const subject = subjectOf(alarm)
-    let end = 0
-    for (const each of silences) if (each.until > end && matches(each, subject)) end = each.until
+    let end = alarm.fault?.delayedUntil ?? 0
+    for (const each of roster.silences(channelId))
+      if (each.until > end && matches(each, subjectOf(alarm))) end = each.until
     return end > clock.now() ? end : null
   }
 
@@ -284,7 +298,7 @@ export class AlarmRouter {
     // The holder has already missed the copy that a repeat replaces.
     if (data?.escalates?.replaces) return []
     if (data?.escalates?.roles) return roster.roles(data.escalates.roles)
-    const first = roster.ringFirst(channelId)
+    const first = roster.ringFirst(channelId).filter(({ id }) => !alarm.fault?.roleAnswers?.[id])
     // An edge node receives an escalation before the message that names its roles.
     if (alarm.escalates !== null && data === undefined)
       return [...first, ...roster.roles().filter(({ channel }) => channel === channelId)]

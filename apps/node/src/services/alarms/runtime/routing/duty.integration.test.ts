@@ -71,6 +71,32 @@ test('an alarm follows the holder, rings everyone at its deadline, and escalates
   await nextAlarm(atAnna, ({ takenBy }) => takenBy?.person === chiefs.anna.id)
 })
 
+test('an alarm shows who has answered for each role, and its timeline shows a delay', async () => {
+  const core = shared.node
+  const { api } = core.owner
+  const { anna, ben, channel, role, send } = await team(core)
+  const second = await api.duty.create.mutate({ name: `Duty ${ben.name}`, channel, timeZone: 'UTC' })
+  const [atAnna, atBen] = await Promise.all([anna, ben].map((each) => core.connect(each)))
+  await send(atAnna, { t: 'takeDuty', role })
+  await send(atBen, { t: 'takeDuty', role: second.id })
+  await api.messages.post.mutate({ channel, text: 'Arrest', ack: { ...ack, from: 'all', eachRole: true } })
+  perform(atAnna, 'acknowledge', await nextAlarm(atAnna, () => true))
+  const waiting = await nextAlarm(atBen, ({ roles }) => roles[0].answeredBy !== null)
+  expect(waiting).toMatchObject({
+    closed: null,
+    roles: [{ name: `Duty ${anna.name}` }, { answeredBy: null }],
+  })
+  perform(atBen, 'acknowledge', waiting)
+  await nextAlarm(atAnna, ({ closed }) => closed?.reason === 'acknowledged')
+
+  const { seq } = await send(atBen, { t: 'send', body: 'Door', ack, fault: { delayMs: 3_600_000 } })
+  const delayed = await nextAlarm(atAnna, (alarm) => alarm.seq === seq)
+  expect(delayed).toMatchObject({ standby: true, silencedUntil: delayed.at + 3_600_000 })
+  await expect
+    .poll(async () => (await api.alarms.timeline.query({ channel, seq })).events)
+    .toContainEqual(expect.objectContaining({ event: 'silenced', reason: 'delay' }))
+})
+
 test('a silence ends with a ring for the faults that are still active', async () => {
   const core = shared.node
   const { anna, channel, send } = await team(core)

@@ -39,7 +39,8 @@ export function unstoredAlarms(
   const reportAt = (position: number | null) => list.alarms[(position ?? 0) - spooledPositions]
   const alarms = new Map<string, UnstoredAlarm>()
   for (const alarm of overlay.alarms.values()) {
-    const report = reportAt(alarm.revisionSeq)
+    // A new fault rings without revising the roll call that it joins.
+    const report = (alarm.ack.rollCall && reportAt(alarm.textSeq)) || reportAt(alarm.revisionSeq)
     if (report === undefined || !isWaiting(alarm)) continue
     const { channel, from, id } = report
     const forwarded = list.forwarded?.find((each) => each.id === channel)
