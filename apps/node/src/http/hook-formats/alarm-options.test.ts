@@ -86,6 +86,8 @@ test("only Holdfast's own format can weaken the URL's alarm", async () => {
 test('a roll call and an occurrence pass through', async () => {
   const expected = { ...alarm('fire'), ack: { ...ack, from: 'all', rollCall: true }, occurrence: '7' }
   expect(await fields('Fire', 'ack=10m&rollCall=true&key=fire&occurrence=7')).toEqual(expected)
+  for (const flag of ['eachRole', 'onShift'])
+    expect((await fields('Fire', `ack=10m&${flag}=true`)).ack).toEqual({ ...ack, from: 'all', [flag]: true })
   expect(await fields({ text: 'Fire', ...expected })).toEqual(expected)
 })
 

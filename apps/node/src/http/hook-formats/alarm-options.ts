@@ -9,7 +9,16 @@ import { ackRequestSchema } from '@holdfast/api/contract/operations'
 import { defaultDeadlineMs } from '@holdfast/api/contract/source-rules'
 import { type Fields, isFields, type Notification, textIn } from './notification.ts'
 
-export const alarmOptionNames = ['ack', 'ackFrom', 'rollCall', 'key', 'occurrence', 'clear'] as const
+export const alarmOptionNames = [
+  'ack',
+  'ackFrom',
+  'rollCall',
+  'eachRole',
+  'onShift',
+  'key',
+  'occurrence',
+  'clear',
+] as const
 
 export type AlarmFields = Pick<MessagePost, 'ack' | 'alarmKey' | 'occurrence' | 'allClear'>
 
@@ -18,13 +27,15 @@ export function alarmOptionsIn({
   ack,
   ackFrom,
   rollCall,
+  eachRole,
+  onShift,
   occurrence,
   alarmKey,
   key = alarmKey,
   allClear,
   clear = allClear,
 }: Fields): Fields {
-  const options = Object.entries({ ack, ackFrom, rollCall, key, occurrence, clear })
+  const options = Object.entries({ ack, ackFrom, rollCall, eachRole, onShift, key, occurrence, clear })
   return Object.fromEntries(options.filter(([, value]) => value != null && value !== '' && value !== false))
 }
 
@@ -59,7 +70,7 @@ export function faultOf(
  * weaken the URL's alarm is left out.
  */
 export function foreignAlarmOptions(body: Fields, query: Fields): Fields {
-  const { occurrence: _, rollCall: __, ...options } = alarmOptionsIn(body)
+  const { occurrence, rollCall, eachRole, onShift, ...options } = alarmOptionsIn(body)
   const inQuery = alarmOptionsIn(query)
   const floor = validAck(inQuery)
   const weakens = ([name, value]: [string, unknown]) => {
@@ -99,10 +110,17 @@ const defaultDeadline = `${defaultDeadlineMs / 1000}s`
 
 export const asksToRing = (ack: unknown): boolean => isFields(ack) || !/^(false|no|0|)$/i.test(textIn(ack))
 
-function ackOf({ ack, ackFrom = 'any', rollCall }: Fields): AckRequest {
+function ackOf({ ack, ackFrom = 'any', rollCall, eachRole, onShift }: Fields): AckRequest {
   const terms: Fields = isFields(ack) ? ack : { withinMs: parseDeadline(textIn(ack)) }
-  const isRollCall = isTrue(rollCall) || terms.rollCall === true
-  const request = { from: ackFrom, ...terms, ...(isRollCall && { from: 'all', rollCall: true }) }
+  const flags = Object.entries({ rollCall, eachRole, onShift })
+    .filter(([name, value]) => isTrue(value) || terms[name] === true)
+    .map(([name]) => [name, true])
+  const request = {
+    from: ackFrom,
+    ...terms,
+    ...(flags.length > 0 && { from: 'all' }),
+    ...Object.fromEntries(flags),
+  }
   const parsed = ackRequestSchema.safeParse(request)
   if (parsed.success) return parsed.data
   const isFrom = parsed.error.issues[0]?.path[0] === 'from'

@@ -58,6 +58,8 @@ const aliases = {
   ack: [],
   ackFrom: ['ack-from'],
   rollCall: ['roll-call'],
+  eachRole: ['each-role'],
+  onShift: ['on-shift'],
   key: [],
   occurrence: [],
   clear: [],
