@@ -1,10 +1,15 @@
-// Posts to a webhook at a steady rate until it is ended, then prints how many a second were stored: node webhook-posts.ts URL RATE
+// Posts to a webhook at a steady rate until it is ended, then prints how many a second were stored: node webhook-posts.ts URL RATE [FILE].
+// FILE has the texts as a JSON array.
+import { readFileSync } from 'node:fs'
 import { Agent, request } from 'node:https'
 
 /** Messages that wait for their answer at most; a program may have so many calls open. */
 const window = 60
 const tickMs = 10
-const [url = '', rate = '1000'] = process.argv.slice(2)
+const [url = '', rate = '1000', file] = process.argv.slice(2)
+const texts: string[] = file
+  ? JSON.parse(readFileSync(file, 'utf8'))
+  : Array.from({ length: 7 }, (_, index) => `Pump ${index} is hot`)
 const agent = new Agent({ keepAlive: true, maxSockets: window, rejectUnauthorized: false })
 const startedAt = performance.now()
 let [sent, stored, open] = [0, 0, 0]
@@ -26,7 +31,7 @@ function post(): void {
   outgoing.on('error', () => {
     open -= 1
   })
-  outgoing.end(`Pump ${sent % 7} is hot`)
+  outgoing.end(texts[sent % texts.length])
 }
 
 setInterval(() => {
