@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { limits } from '@holdfast/api/contract/limits'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
+import { msg } from '@holdfast/api/contract/node-text'
 import { nodeTextSchema, optionalNodeText } from '@holdfast/api/contract/node-text-schema'
 import { ackRequestSchema, faultSchema, formatSchema, operations } from '@holdfast/api/contract/operations'
 import { matchedRule } from '@holdfast/api/contract/source-rules'
@@ -17,6 +18,8 @@ import { faultKeys } from './fault-keys.ts'
 /** `node`: a heartbeat or an alert. The positions are part of stored message IDs. */
 export const protocolNames = ['syslog', 'snmp', 'smtp', 'mqtt', 'webhook', 'ntfy', 'node'] as const
 export type ProtocolName = (typeof protocolNames)[number]
+
+const newWordingNote = msg`New wording: it rings until staff confirm that it is harmless.`
 
 export interface Attachment {
   name: string
@@ -212,12 +215,13 @@ export function spooledOf(
   // An all-clear without a name would end every event of its device, unless a topic limits it.
   const hasKey = isClear ? name !== undefined || topic !== undefined : !(request && isEvent)
   const priority: Priority = isClear && isAlarmSource && !request ? 'normal' : decision.priority
+  const notes = [...(alarm.notes ?? []), ...(decision.fault.newWording ? [newWordingNote] : [])]
   const content = digestOf({ body: text, files: request?.files ?? contents?.flat() }, { occurrence })
   return {
     ...context,
     ...{ id: newId('m'), no: 0, storedIn: [], text, priority, key, run: 'begins' },
     ...(alarm.nodeText && { nodeText: alarm.nodeText }),
-    ...(alarm.notes && { notes: alarm.notes }),
+    ...(notes.length > 0 && { notes }),
     kind: isClear ? 'all-clear' : name === undefined ? 'fault' : 'condition',
     to: to.map((each) => each.slice(0, 4 * limits.nameLength)),
     device: shortName(device),

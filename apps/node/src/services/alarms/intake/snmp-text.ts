@@ -32,6 +32,7 @@ export function alarmOfTrap(trap: Notification): Alarm {
   const hasCounter = standardOid === upsOnBattery.trap && /^\d{1,9}$/.test(fields.upsSecondsOnBattery ?? '')
   return {
     text: values.length === 0 ? name : `${name}: ${values.join(', ')}`,
+    ...(!known && values.length > 0 && { envelopeLength: name.length + 2 }),
     priority: raised ?? usual,
     fields,
     ...(hasCounter && { activeS: Number(fields.upsSecondsOnBattery) }),

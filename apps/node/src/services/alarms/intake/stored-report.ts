@@ -7,6 +7,7 @@ import { syslogEnvelopeLength } from './syslog-format.ts'
 /** The node's notes are whole sentences, unlike a device's `[OK]`. */
 const note = /^\[[A-Z][^\n]* [^\n]*\.\]$/
 const senderPrefix = /^\[([^\s\]]{1,255})(?: [^\]\n]{1,120})?\] /
+const trapPrefix = /^Trap [\d.]{1,1000}: /
 const topicPrefix = /^[^\n]{1,1000}?: /
 /** Without the protocol, only a word with levels is taken for a topic. */
 const levelledTopic = /^[^\s/]{0,255}\/\S{0,1000}: /
@@ -31,6 +32,8 @@ export function reportOfMessage(
 }
 
 function envelopeLengthOf(text: string, protocol: ProtocolName | undefined): number {
+  const [trap] = trapPrefix.exec(text) ?? []
+  if (trap && (protocol ?? 'snmp') === 'snmp') return trap.length
   if (protocol === undefined) return levelledTopic.exec(text)?.[0].length ?? syslogEnvelopeLength(text)
   if (protocol === 'mqtt') return topicPrefix.exec(text)?.[0].length ?? 0
   return protocol === 'syslog' ? syslogEnvelopeLength(text) : 0

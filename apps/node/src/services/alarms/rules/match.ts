@@ -104,7 +104,11 @@ export class Matcher {
     if (key === undefined) return undefined
     // A process ID in a syslog tag changes when the sender restarts.
     const envelope = withoutProcessId(this.#text.slice(0, this.#bodyStart))
-    const scope = key.includes('{before}') ? trimmed(envelope) || undefined : undefined
+    // A trap's number names no machine, and its all-clear has another.
+    const scope =
+      key.includes('{before}') && this.#field('trap') === undefined
+        ? trimmed(envelope) || undefined
+        : undefined
     const plain = ({ start, end }: Span) => nameIn(this.#text.slice(Math.max(start, this.#bodyStart), end))
     const name = this.#expand(rule, plain)
     if (name === undefined || (name === '' && scope === undefined)) return undefined

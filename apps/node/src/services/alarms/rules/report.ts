@@ -12,7 +12,7 @@ export type ReportFields = Record<string, string>
 export interface Report
   extends Pick<FaultData, 'members' | 'resolved' | 'reporter' | 'isWholeGroup' | 'begins' | 'activeS'> {
   text: string
-  /** The number of characters at the start of `text` that are the envelope: a syslog host name and tag, or an MQTT topic. */
+  /** The number of characters at the start of `text` that are the envelope: a syslog host name and tag, an MQTT topic or a trap's number. */
   envelopeLength?: number | undefined
   /** The node's remarks about the input, such as bytes that it could not decode. */
   notes?: NodeText[] | undefined
