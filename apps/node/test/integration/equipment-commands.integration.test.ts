@@ -111,6 +111,53 @@ test('rules are previewed, added, listed, applied, audited and removed', async (
   ])
 })
 
+test('wordings are reviewed, confirmed and withdrawn, and examples guard later changes', async () => {
+  const { node, name, channel, run, send, add } = await webhook('--require-ack=10m', '--min-priority=high')
+  const outcome = async (text: string) =>
+    (await run.json('equipment', 'example', 'add', name, text, '--severity=high', '--dry-run'))[0].outcome
+  for (const text of ['Weekly test of pump 3', 'Weekly test of pump 14', 'FIRE in the test room'])
+    await send(text)
+  await expect(add('--contains=test', '--do=post', '--example=Pump 3')).resolves.toMatchObject({
+    err: expect.stringContaining('lacks a phrase'),
+  })
+  await add('--contains=test', '--do=post', '--example=Lamp test 2 passed')
+  expect([await outcome('Lamp test 9 passed'), await outcome('Weekly test of pump 5')]).toEqual([
+    'post',
+    'ring',
+  ])
+
+  const review = await run.json('equipment', 'wording', 'review', name)
+  expect(review).toMatchObject([
+    { text: 'Weekly test of pump 14', count: 2, position: 1, action: 'post' },
+    { text: 'FIRE in the test room', count: 1 },
+  ])
+  const [, id = ''] =
+    /(\w{10}) +post \(rule 1\) +2 /.exec(await run('equipment', 'wording', 'review', name)) ?? []
+  expect(await run('equipment', 'wording', 'confirm', name, id)).toContain('Confirmed 1 wording')
+  expect(await run.json('equipment', 'wording', 'review', name)).toMatchObject([
+    { text: 'FIRE in the test room' },
+  ])
+  await send({ text: 'Weekly test of pump 5', priority: 'high' })
+  await send({ text: 'FIRE in the test room', priority: 'high' })
+  expect(await run.json('alarms', channel)).toMatchObject([
+    { text: expect.stringMatching(/^FIRE in the test room.*New wording/s) },
+  ])
+  await run('equipment', 'wording', 'withdraw', name, id)
+  expect(await run.json('equipment', 'wording', 'list', name)).toMatchObject([
+    { text: 'Lamp test 2 passed', position: 1 },
+  ])
+
+  await run('equipment', 'example', 'add', name, 'CODE BLUE', '--severity=high')
+  const ignoring = ['equipment', 'rule', 'add', name, '--min-severity=high', '--do=ignore']
+  await expect(run(...ignoring)).rejects.toThrow('"CODE BLUE" would change from ring (urgent) to ignore')
+  expect((await node.owner.api.equipment.rules.query({ source: name })).rules).toHaveLength(1)
+  await run(...ignoring, '--yes')
+  await run('equipment', 'example', 'remove', name, '1')
+  expect(await run.json('equipment', 'example', 'list', name)).toMatchObject([
+    { text: 'CODE BLUE', outcome: 'ignore' },
+  ])
+})
+
 test('concurrent additions lose no rule, and an invalid rule changes nothing', async () => {
   const { name, run, add, ownRules } = await webhook()
   await Promise.all(['one', 'two'].map((word) => add('--contains', word, '--do', 'ring')))

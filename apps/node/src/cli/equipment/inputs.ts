@@ -1,6 +1,12 @@
 /** `holdfast equipment inputs`, and the preview of a change, which lists the same inputs. */
 import type { Api } from '@holdfast/api/client/api'
-import type { InputOutcome, InputsView, InputView, SourceChange } from '@holdfast/api/contract/equipment'
+import type {
+  InputOutcome,
+  InputsView,
+  InputView,
+  PreviewView,
+  SourceChange,
+} from '@holdfast/api/contract/equipment'
 import { sourceRuleLimits } from '@holdfast/api/contract/source-rules'
 import { type Command, Option } from 'commander'
 import { type Column, count, dateTime, excerpt, facts, indented, note, print, printRows } from '../output.ts'
@@ -9,7 +15,7 @@ import { outcomeText, ruleName } from './rule-text.ts'
 import { sourceCommand } from './source.ts'
 
 /** Characters of an input's text in the table. */
-const excerptLength = 80
+export const excerptLength = 80
 
 const receivedColumn: Column<InputView> = { title: 'received', value: ({ at }) => dateTime(at) }
 const textColumn: Column<InputView> = { title: 'text', value: ({ text }) => excerpt(text, excerptLength) }
@@ -78,6 +84,7 @@ export async function printPreview(api: Api, change: SourceChange, { json }: Rem
       textColumn,
     ],
   })
+  if (!json) for (const line of changedExamples(found.examples)) print(line)
   if (!json)
     print(
       found.inputs.length === 0
@@ -86,6 +93,21 @@ export async function printPreview(api: Api, change: SourceChange, { json }: Rem
     )
   noteOmissions(found)
 }
+
+/** A sentence for each example whose result a change would alter. */
+export const changedExamples = (examples: PreviewView['examples']): string[] =>
+  examples
+    .map(({ text, current, changed }) => ({ text, was: resultText(current), is: resultText(changed) }))
+    .filter(({ was, is }) => was !== is)
+    .map(
+      ({ text, was, is }) =>
+        `The example "${excerpt(text, excerptLength)}" would change from ${was} to ${is}.`,
+    )
+
+/** A rule's number is no part of a result. */
+const resultText = (outcome: InputOutcome): string =>
+  outcomeText({ ...outcome, newWording: undefined }) +
+  (outcome.channel ? ` in the channel ${outcome.channel}` : '')
 
 const emptyText = (name: string, { withheld, missingNodes }: InputsView): string =>
   withheld + missingNodes.length > 0

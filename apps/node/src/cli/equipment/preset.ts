@@ -5,12 +5,9 @@ import { Command } from 'commander'
 import { CommandError, UsageError } from '../errors.ts'
 import { print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
-import { printPreview } from './inputs.ts'
-import { dryRunOption } from './rule.ts'
+import { type ChangeFlags, saveChange, withChangeFlags } from './change.ts'
 import { stepColumns, stepsOfPreset } from './rule-order.ts'
-import { changeSource, readPresets, readSource, sourceArgumentHelp, sourceCommand } from './source.ts'
-
-type ChangeFlags = RemoteFlags & { dryRun?: true }
+import { readPresets, readSource, sourceArgumentHelp, sourceCommand } from './source.ts'
 
 const presetArgument = ['<preset>', "name of the preset, as in 'holdfast equipment preset list'"] as const
 
@@ -30,15 +27,13 @@ export const presetCommand = (): Command =>
         .action(show),
     )
     .addCommand(
-      sourceCommand('add', "Add a preset to a source. Its rules follow the source's own.")
+      withChangeFlags(sourceCommand('add', "Add a preset to a source. Its rules follow the source's own."))
         .argument(...presetArgument)
-        .option(...dryRunOption)
         .action(add),
     )
     .addCommand(
-      sourceCommand('remove', 'Remove a preset from a source.')
+      withChangeFlags(sourceCommand('remove', 'Remove a preset from a source.'))
         .argument(...presetArgument)
-        .option(...dryRunOption)
         .action(remove),
     )
 
@@ -68,7 +63,7 @@ async function show(name: string, flags: RemoteFlags): Promise<void> {
   const preset = presets.find((each) => each.name === name)
   if (preset === undefined)
     throw new UsageError(`There is no preset ${name}. Use ${presets.map((each) => each.name).join(', ')}.`)
-  printRows(stepsOfPreset(preset), { json: flags.json, empty: '', columns: stepColumns })
+  printRows(stepsOfPreset(preset), { json: flags.json, empty: '', columns: stepColumns() })
   const always = preset.rules.flatMap((rule, index) => (rule.always ? [index + 1] : []))
   if (!flags.json && always.length > 0)
     print(
@@ -91,10 +86,8 @@ async function changePresets(
   change: (current: SourceRulesView) => string[],
 ): Promise<void> {
   await using remote = await openRemote(flags)
-  const { api } = remote
-  if (flags.dryRun)
-    return await printPreview(api, { source: name, presets: change(await readSource(api, name)) }, flags)
-  const view = await changeSource(api, name, (current) => ({ presets: change(current) }))
+  const view = await saveChange(remote.api, name, flags, (current) => ({ presets: change(current) }))
+  if (flags.dryRun) return
   if (flags.json) printJson(view)
   else print(`Presets of ${view.source.name}: ${view.presets.join(', ') || 'none'}.`)
 }

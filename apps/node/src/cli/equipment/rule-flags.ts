@@ -22,6 +22,11 @@ export interface RuleFlags extends AckFlags, Pick<SourceRule, 'repeats' | 'readi
   contains?: string[]
   field?: FieldCondition[]
   minSeverity?: Severity
+  maxSeverity?: Severity
+  /** By name or ID. */
+  channel?: string
+  /** ms */
+  delay?: number
   do: RuleAction
   key?: string
   priority?: Priority
@@ -46,6 +51,7 @@ export function withRuleFlags(command: Command): Command {
       `match input of at least this severity: ${severities.join(', ')}`,
       oneOf(severities),
     )
+    .option('--max-severity <severity>', 'match input of at most this severity', oneOf(severities))
     .requiredOption('--do <action>', `outcome of the input: ${ruleActions.join(', ')}`, oneOf(ruleActions))
     .option(
       '--key <key>',
@@ -57,12 +63,24 @@ export function withRuleFlags(command: Command): Command {
       `priority of the alarm: ${priorities.join(', ')}; default: the sender's`,
       oneOf(priorities),
     )
+    .option(
+      '--channel <channel>',
+      "one of the source's channels; default: all, or the one that the input names",
+    )
+    .option(
+      '--delay <duration>',
+      'ring only if the fault is still active after this time, such as 2m',
+      deadline,
+    )
   return withAckFlags(command, 'any')
     .option(
       '--repeats',
       'the source repeats its report while the fault is active, so a taken alarm stays quiet',
     )
-    .option('--readings', 'like --repeats, and a changed text is a new reading of the same fault')
+    .option(
+      '--readings',
+      'like --repeats, and a text that differs only in its numbers is a new reading of the same fault',
+    )
     .option(
       '--ring-again <duration>',
       'with --repeats or --readings, a report rings again this long after the acknowledgement; default: 1h',
@@ -94,12 +112,14 @@ function field(text: string, before: readonly FieldCondition[] = []): FieldCondi
   )
 }
 
-/** @throws UsageError */
+/** Without its channel, which only the node can look up. @throws UsageError */
 export function ruleOf(flags: RuleFlags): SourceRule {
   const {
     contains,
     field: fields,
     minSeverity,
+    maxSeverity,
+    delay,
     key,
     priority,
     repeats,
@@ -108,13 +128,18 @@ export function ruleOf(flags: RuleFlags): SourceRule {
     latching,
   } = flags
   // An omitted flag must not produce a rule that ignores or clears everything.
-  if ((contains ?? fields ?? minSeverity) === undefined)
+  if ((contains ?? fields ?? minSeverity ?? maxSeverity) === undefined)
     throw new UsageError(
       'Give --contains, --field or --min-severity. To match all input, use --min-severity low.',
     )
   const ack = ackOf(flags, 'any')
   const { data, error } = sourceRule.safeParse({
-    when: { ...(contains && { contains }), ...(fields && { fields }), ...(minSeverity && { minSeverity }) },
+    when: {
+      ...(contains && { contains }),
+      ...(fields && { fields }),
+      ...(minSeverity && { minSeverity }),
+      ...(maxSeverity && { maxSeverity }),
+    },
     do: flags.do,
     ...(key && { key }),
     ...(priority && { priority }),
@@ -123,6 +148,7 @@ export function ruleOf(flags: RuleFlags): SourceRule {
     ...(readings && { readings }),
     ...(ringAgain && { ringAgainMs: ringAgain }),
     ...(latching && { latching }),
+    ...(delay && { delayMs: delay }),
   })
   if (data === undefined) throw new UsageError(`The rule is invalid. ${error.issues[0]?.message}`)
   return data

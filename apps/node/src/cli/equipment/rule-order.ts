@@ -1,8 +1,13 @@
 /** The whole order in which a source's input is decided. services/alarms/rules/decide.ts implements it. */
 import type { SourceRulesView } from '@holdfast/api/contract/equipment'
-import type { MatchedRule, Preset, SourceRule } from '@holdfast/api/contract/source-rules'
+import {
+  isLogSource,
+  type MatchedRule,
+  type Preset,
+  type SourceRule,
+} from '@holdfast/api/contract/source-rules'
 import type { Column } from '../output.ts'
-import { conditionText, optionsText, ruleName } from './rule-text.ts'
+import { conditionText, type NamedChannel, optionsText, ruleName } from './rule-text.ts'
 
 /** A step without `when` depends on the input's format or on the sender's request. */
 type Step =
@@ -11,18 +16,20 @@ type Step =
   /** Stands for the rules of these presets that apply to every source. */
   | { origin: 'format'; presets: string[] }
 
+const logStep: Step = { origin: 'default', when: { maxSeverity: 'low' }, do: 'ignore' }
+
 export const stepsOfPreset = ({ name, rules }: Preset): Step[] =>
   rules.map((rule, index) => ({ origin: 'preset', preset: name, position: index + 1, ...rule }))
 
 export function decisionOrder(
-  { rules, presets, alarmRule }: SourceRulesView,
+  { rules, presets, alarmRule, isLog }: SourceRulesView,
   known: readonly Preset[],
 ): Step[] {
   const formats = known.filter((preset) => preset.rules.some((rule) => rule.always && rule.do !== 'ring'))
   const alarmSteps = (alarmRule ? [alarmRule] : []).map(
     ({ ack, minPriority, keepsPriority }): Step => ({
       origin: 'alarm-rule',
-      when: { minSeverity: minPriority },
+      when: minPriority === 'normal' ? {} : { minSeverity: minPriority },
       do: 'ring',
       ack,
       ...(!keepsPriority && { priority: 'urgent' }),
@@ -34,9 +41,9 @@ export function decisionOrder(
     { origin: 'format', presets: formats.map(({ name }) => name) },
     { origin: 'sender', do: 'clear' },
     { origin: 'sender', do: 'ring' },
+    ...(isLogSource({ isLog, alarmRule }) ? [logStep] : []),
     ...alarmSteps,
-    { origin: 'default', when: { minSeverity: 'normal' }, do: 'post' },
-    { origin: 'default', when: {}, do: 'ignore' },
+    { origin: 'default', when: {}, do: 'post' },
   ]
 }
 
@@ -47,9 +54,12 @@ function stepCondition(step: Step): string {
 }
 
 /** The condition is last, because it can be long. */
-export const stepColumns: Column<Step>[] = [
-  { title: 'rule', value: (step) => (step.origin === 'format' ? 'formats' : ruleName(step)) },
+export const stepColumns = (channels?: readonly NamedChannel[]): Column<Step>[] => [
+  {
+    title: 'rule',
+    value: (step) => (step.origin === 'format' ? 'formats' : step === logStep ? 'log' : ruleName(step)),
+  },
   { title: 'do', value: (step) => (step.origin === 'format' ? 'varies' : step.do) },
-  { title: 'options', value: (step) => ('when' in step ? optionsText(step) : null) },
+  { title: 'options', value: (step) => ('when' in step ? optionsText(step, channels) : null) },
   { title: 'when', value: stepCondition },
 ]

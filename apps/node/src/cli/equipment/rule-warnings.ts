@@ -3,6 +3,7 @@ import type { Api } from '@holdfast/api/client/api'
 import type { SourceRule } from '@holdfast/api/contract/source-rules'
 import { Matcher } from '../../services/alarms/rules/match.ts'
 import type { Report } from '../../services/alarms/rules/report.ts'
+import { quietsByWords } from '../../services/alarms/rules/wordings.ts'
 import { count } from '../output.ts'
 
 /** @param position of the new rule in `rules`, from 1 */
@@ -11,6 +12,7 @@ export async function ruleWarnings(
   source: { id: string },
   rules: readonly SourceRule[],
   position: number,
+  hasExample: boolean,
 ): Promise<string[]> {
   const rule = rules[position - 1]
   if (rule === undefined) return []
@@ -18,7 +20,10 @@ export async function ruleWarnings(
   const earlier = rules.slice(0, position - 1)
   const shadowOf = (report: Report): number => {
     const matcher = new Matcher(report)
-    return matcher.matches(rule) ? earlier.findIndex((each) => matcher.matches(each)) + 1 : 0
+    return matcher.matches(rule)
+      ? earlier.findIndex((each) => matcher.matches(each) && (!quietsByWords(each) || quietsByWords(rule))) +
+          1
+      : 0
   }
   // The rule may be saved already, so a failed query only omits the count.
   const found =
@@ -36,6 +41,10 @@ export async function ruleWarnings(
   if (rule.do === 'clear' && rule.key === undefined)
     warnings.push(
       "This rule has no --key, so it clears only a fault that the sender's own key or MQTT topic names. Otherwise, give it the same --key as the rule that rings.",
+    )
+  if (quietsByWords(rule) && rule.do !== 'clear' && !hasExample)
+    warnings.push(
+      "A text with further words still rings, as a new wording. Confirm one with --example, or later with 'holdfast equipment wording review'.",
     )
   if (rule.readings && rule.key === undefined)
     warnings.push(

@@ -1,8 +1,8 @@
 /** Reads and changes the settings of a source. */
 import type { Api } from '@holdfast/api/client/api'
-import type { SourceRulesView } from '@holdfast/api/contract/equipment'
+import type { SourceChange, SourceRulesView } from '@holdfast/api/contract/equipment'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import type { Preset, SourceSettings } from '@holdfast/api/contract/source-rules'
+import type { Preset } from '@holdfast/api/contract/source-rules'
 import type { Command } from 'commander'
 import { remoteCommand } from '../remote.ts'
 
@@ -24,7 +24,7 @@ export const readPresets = async (api: Api): Promise<Preset[]> =>
 export async function changeSource(
   api: Api,
   name: string,
-  change: (current: SourceRulesView) => Partial<SourceSettings>,
+  change: (current: SourceRulesView) => Omit<SourceChange, 'source' | 'version'>,
 ): Promise<SourceRulesView> {
   let current = await readSource(api, name)
   for (let attempt = 1; ; attempt++) {
