@@ -8,6 +8,7 @@ import { protocolCases } from './table/protocol-cases.ts'
 import { repeatCases } from './table/repeat-cases.ts'
 import { staffCases } from './table/staff-cases.ts'
 import { webhookCases } from './table/webhook-cases.ts'
+import { wordingCases } from './table/wording-cases.ts'
 
 /** A pattern for the IDs of the cases to play; default: all. */
 const selected = new RegExp(process.env.TEST_CASES ?? '')
@@ -24,6 +25,7 @@ test('the alarm table has no missed and no needless ring', { timeout }, async ()
     ...lostSignalCases,
     ...outageRingCases,
     ...ownerCases,
+    ...wordingCases,
   ].filter(({ id }) => selected.test(id))
   const { mustRing, mustBeQuiet, missed, needless, errors } = await playTable(cases)
   const summary = `${cases.length} cases: ${mustRing} steps must ring and ${mustBeQuiet} must be quiet; ${missed.length} missed, ${needless.length} needless, ${errors.length} failed actions`

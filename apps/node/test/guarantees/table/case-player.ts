@@ -37,8 +37,8 @@ export interface Played extends Step {
   dueAt: number
 }
 
-export const peopleOf = ({ members = 'a', escalates }: Case): Person[] =>
-  [...members, ...(escalates ? 'c' : '')] as Person[]
+export const peopleOf = ({ members = 'a', secondChannel = '', escalates }: Case): Person[] =>
+  [...members, ...secondChannel, ...(escalates ? 'c' : '')] as Person[]
 
 const twinOf = (address: string): string => address.replace(/^127\.\d+/, '127.200')
 const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms))
@@ -66,13 +66,15 @@ export class CasePlayer {
     const { name, owner, node, address } = this.cast
     const { api } = owner
     const channel = await this.#createChannel(name, members)
+    const { confirm, isLog, secondChannel } = this.subject
+    const second = secondChannel && (await this.#createChannel(`to-${name}`, secondChannel))
     const isDevice =
       beats === 'mqtt-ping' ||
       this.subject.hasTwin ||
       steps.some(({ action }) => action.t === 'send' && action.inputs.some(isFromDevice))
     const { alarmRule = isDevice ? ringing() : null } = this.subject
     const { token, program } = await api.tokens.create.mutate({
-      ...{ name, channels: [channel], ...(alarmRule && { alarmRule }) },
+      ...{ name, channels: second ? [channel, second] : [channel], ...(alarmRule && { alarmRule }) },
       ...(isDevice
         ? { can: ['post', 'device'], networks: this.subject.hasTwin ? [address, twinOf(address)] : [address] }
         : { can: ['post'] }),
@@ -85,7 +87,11 @@ export class CasePlayer {
     )
     if (node.place !== undefined)
       for (const each of [owner.token, ...actors]) await node.api(each).alarms.list.query()
-    if (rules ?? presets) await api.equipment.setRules.mutate({ source: program.id, rules, presets })
+    const routed = rules?.map((rule) =>
+      rule.channel ? { ...rule, channel: (rule.channel === 'second' && second) || channel } : rule,
+    )
+    if (rules ?? presets ?? isLog)
+      await api.equipment.setRules.mutate({ source: program.id, rules: routed, presets, confirm, isLog })
     if (holder) {
       this.#role = (await api.duty.create.mutate({ name: `duty-${name}`, channel, timeZone: 'UTC' })).id
       await api.duty.update.mutate({ role: this.#role, shifts: always(this.#account(holder).name) })
@@ -183,6 +189,11 @@ export class CasePlayer {
       case 'markCleared': {
         const alarm = await this.#listed(this.#account(action.by), 'taken')
         return await this.#perform(this.#account(action.by), { t: 'clearAlarm', ...targetOf(alarm) })
+      }
+      case 'confirmWording': {
+        const { newWording } = await this.#listed(owner, 'open')
+        if (newWording === undefined) throw new Error('The alarm has no new wording.')
+        return await owner.api.equipment.setWordings.mutate({ source, confirm: [newWording] })
       }
       case 'cancel':
         return await this.#perform(manager, {

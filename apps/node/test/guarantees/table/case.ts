@@ -13,6 +13,8 @@ export type Condition = (typeof conditions)[number]
 export type Action =
   | { t: 'send'; inputs: Input[] }
   | { t: 'wait' | 'cancel' | 'removeRole' | 'stopBeats' | 'resumeBeats' | 'deleteMessage' }
+  /** Confirms the new wording of the newest open alarm. */
+  | { t: 'confirmWording' }
   | { t: 'outage'; isOn: boolean }
   /** `look` keeps the pager's buttons for a later `pressOld`. */
   | {
@@ -75,6 +77,11 @@ export interface Case {
   alarmRule?: DeviceRule | null
   rules?: SourceRule[]
   presets?: string[]
+  /** The wordings that staff have confirmed. */
+  confirm?: { position: number; text: string }[]
+  isLog?: true
+  /** The members of the source's other channel. Its rules call the channels `first` and `second`. */
+  secondChannel?: string
   /** The source has a heartbeat of 10 s, and beats in this way until `stopBeats`. */
   beats?: 'url' | 'mqtt-ping' | Input
   /** With an input as `beats`: a second machine sends it from the source's other address, and ignores `stopBeats`. */

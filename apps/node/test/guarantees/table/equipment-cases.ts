@@ -53,6 +53,7 @@ export const equipmentCases: Case[] = [
   {
     ...{ id: 'defaults', title: 'good news is quiet, and faults arrive whole' },
     rules: [containing('normal again', 'post')],
+    confirm: [{ position: 1, text: 'OK: temperature normal again' }],
     steps: [
       ...[quiet(trap(`${ups}.2.2`, [`${ups}.1.7.3.0`, 1])), quiet(mail('OK: temperature normal again'))],
       ring(
@@ -217,7 +218,7 @@ export const equipmentCases: Case[] = [
     ],
   },
   {
-    ...{ id: 'rsyslog', title: 'a standing fault repeats after an unrelated notice' },
+    ...{ id: 'rsyslog', title: 'a standing fault repeats after an unrelated notice', isLog: true },
     rules: [containing('jam', 'ring', { repeats: true })],
     steps: [
       ring('a', syslog('Conveyor jam'), 'Conveyor jam'),
