@@ -10,11 +10,10 @@
  *
  * A rule that rings never applies to an all-clear, but lends it its key.
  */
-import { type AckRequest, defaultRingAgainMs } from '@holdfast/api/contract/alarm-state'
+import { defaultRingAgainMs } from '@holdfast/api/contract/alarm-state'
 import type { InputOutcome } from '@holdfast/api/contract/equipment'
 import { isSameKey } from '@holdfast/api/contract/key-case'
 import type { Priority } from '@holdfast/api/contract/names'
-import type { FaultData } from '@holdfast/api/contract/operations'
 import {
   defaultDeadlineMs,
   isLogSource,
@@ -24,6 +23,7 @@ import {
   severities,
 } from '@holdfast/api/contract/source-rules'
 import type { SourceRecord } from '../../../state/sources.ts'
+import type { Decision } from './decision.ts'
 import { decideGroup } from './groups.ts'
 import { type FaultKey, Matcher } from './match.ts'
 import { presets } from './presets/presets.ts'
@@ -39,18 +39,7 @@ import {
 
 export type Source = Pick<SourceRecord, 'rules' | 'presets' | 'keysSpanTopics' | 'isLog' | 'alarmRule'>
 
-export interface Decision extends Pick<InputOutcome, 'rule' | 'priority' | 'channel' | 'newWording'> {
-  action: RuleAction
-  /** Undefined: the text identifies the fault. */
-  key: FaultKey | undefined
-  /** Only if it rings. */
-  ack?: AckRequest
-  fault: Omit<FaultData, 'event' | 'isOver' | 'content'>
-  /** The source or this report is set up to ring, so people expect its all-clears. */
-  isAlarmSource: boolean
-  /** No alert of its group rings, so it is also an all-clear if the group's fault is active. */
-  endsGroup?: true
-}
+export type { Decision }
 
 interface Listed {
   rule: PresetRule

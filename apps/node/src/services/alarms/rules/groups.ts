@@ -5,7 +5,7 @@
  * 2. If none rings, the alerts that are left hold no alarm, so the report ends the group's fault.
  */
 import { priorities } from '@holdfast/api/contract/names'
-import type { Decision } from './decide.ts'
+import type { Decision } from './decision.ts'
 import type { Report } from './report.ts'
 
 export function decideGroup(
