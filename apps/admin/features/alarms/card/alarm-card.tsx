@@ -1,7 +1,10 @@
 'use client'
+import type { Wording } from '@holdfast/api/contract/source-rules'
 import { t } from '@lingui/core/macro'
-import type { ComponentProps, ReactNode } from 'react'
+import { type ComponentProps, lazy, type ReactNode } from 'react'
 import { MenuItem } from '../../../components/chat/menu.tsx'
+import { OnDemand } from '../../../components/failures/on-demand.tsx'
+import { useAllowed } from '../../../session/use-session.ts'
 import type { Alarm } from '../store/alarm.ts'
 import { TimelineButton } from '../timeline/timeline-button.tsx'
 import { showRecipients } from './addresses.ts'
@@ -14,6 +17,8 @@ import { type Fault, stateOfFault } from './fault.ts'
 import { StateLabel } from './state-label.tsx'
 import { UnshelveButton } from './unshelve-button.tsx'
 
+const NewWording = lazy(async () => ({ default: (await import('./new-wording.tsx')).NewWording }))
+
 interface AlarmCardProps extends Omit<ComponentProps<typeof AlarmActions>, 'children'> {
   alarm: Fault
   /** The whole current text, which an acknowledgement covers. */
@@ -22,11 +27,14 @@ interface AlarmCardProps extends Omit<ComponentProps<typeof AlarmActions>, 'chil
   origin?: ReactNode
   /** The alarm's escalation, if only that waits for the user's answer. */
   escalation?: Alarm | undefined
+  /** Of the text that the card shows. */
+  newWording?: Wording | undefined
 }
 
 /** An alarm with its state, text and actions: in a conversation, or as a row of a list. */
-export function AlarmCard({ text, origin, escalation, menuItems, ...props }: AlarmCardProps) {
+export function AlarmCard({ text, origin, escalation, newWording, menuItems, ...props }: AlarmCardProps) {
   const { alarm, tabIndex, position, variant } = props
+  const may = useAllowed()
   // The full variant stands above the recipients. They matter most where everyone must answer.
   const recipients = alarm.canManage && variant !== 'full' && (alarm.ack.from === 'all' ? 'button' : 'item')
   const allItems =
@@ -57,6 +65,16 @@ export function AlarmCard({ text, origin, escalation, menuItems, ...props }: Ala
           </p>
         )}
         <AlarmState alarm={alarm} origin={origin} />
+        {newWording && may('equipment.setWordings') && (
+          <OnDemand>
+            <NewWording
+              key={newWording.id}
+              source={alarm.from}
+              wording={newWording}
+              {...{ tabIndex, position }}
+            />
+          </OnDemand>
+        )}
       </div>
       {!alarm.unstored && (
         <div className={css.buttons}>

@@ -124,7 +124,9 @@ function LiveAlarm({ entry, tabIndex, children }: MessageAlarmProps) {
       )}
     </>
   )
-  return <AlarmCard alarm={alarm} text={content} tabIndex={tabIndex} />
+  return (
+    <AlarmCard alarm={alarm} text={content} newWording={entry.data?.fault?.newWording} tabIndex={tabIndex} />
+  )
 }
 
 /** Of an alarm's messages, only the one with its current text has the card. */
