@@ -181,6 +181,8 @@ test('an owner connects a webhook, and teaches it a rule from one of its inputs'
 
   await test.step('a wording is confirmed at its alarm', async () => {
     await post('Self-test of pump 1 passed')
+    await page.goto(`${node.url}/messages?view=alarms`)
+    await expect(page.getByRole('button', { name: 'Confirm wording' })).toBeVisible()
     await page.goto(`${node.url}/messages?id=${channel.id}`)
     await expect(page.getByText('New wording', { exact: true })).toBeVisible()
     await page.getByRole('button', { name: 'Confirm wording' }).click()

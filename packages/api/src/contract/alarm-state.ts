@@ -110,6 +110,8 @@ export interface AlarmView extends AlarmRef {
   /** Display name of the person who acknowledged the escalation of that request. */
   helpTakenBy?: string
   priority: Priority
+  /** A rule would have quieted the current text, if this wording had been confirmed. `equipment.setWordings` confirms it. */
+  newWording?: { id: string; rule: string; text: string }
   /** The sender's name for the condition. */
   alarmKey?: string
   /** Display names of the people on duty, while the alarm rings only them. */

@@ -51,6 +51,7 @@ export function ListedAlarm({ alarm, position, escalation }: ListedAlarmProps) {
   return (
     <AlarmCard
       {...{ alarm, position, escalation, origin, menuItems }}
+      newWording={alarm.newWording}
       variant={isRow ? 'compact' : 'full'}
       text={<AlarmText alarm={alarm} />}
     />

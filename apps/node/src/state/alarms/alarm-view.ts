@@ -117,6 +117,9 @@ export function shelvingFields(
   return mayShelve(directory, { channel, person }) ? { shelveKey: faultKeyOf(alarm) } : {}
 }
 
+export const wordingFields = (data: MessageData | undefined): Pick<AlarmView, 'newWording'> =>
+  data?.fault?.newWording ? { newWording: data.fault.newWording } : {}
+
 export function helpFields(
   directory: Directory,
   { help, seenSafe }: Alarm,

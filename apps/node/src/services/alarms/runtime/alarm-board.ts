@@ -18,6 +18,7 @@ import {
   mayManage,
   sharedAlarmView,
   shelvingFields,
+  wordingFields,
 } from '../../../state/alarms/alarm-view.ts'
 import { mayRead } from '../../../state/conversation.ts'
 import type { EntriesEffect, PendingEffect } from '../../../state/effects.ts'
@@ -228,6 +229,7 @@ export class AlarmBoard {
         files,
         remainingMs: this.remainingMs(alarm),
       }),
+      ...(personal.text !== '' && wordingFields(current.data)),
       ...personal,
       ...(current.unstored && { unstored: true, actions: [] }),
     }

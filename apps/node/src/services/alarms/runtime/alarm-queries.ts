@@ -26,6 +26,7 @@ import {
   mayManage,
   sharedAlarmView,
   shelvingFields,
+  wordingFields,
 } from '../../../state/alarms/alarm-view.ts'
 import { admit, firstReadable } from '../../../state/conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
@@ -239,6 +240,7 @@ export class AlarmQueries implements Part, AlarmsApi {
         recipients: this.#recipientsOf(alarm).size,
         acknowledged: this.#source.countAcknowledged(id),
       }),
+      ...wordingFields(content?.data),
       ...helpFields(directory, alarm, personNo),
       ...routingFields(directory, this.#routingOf(alarm), personNo),
       ...clearingFields(directory, { alarm, reopensAt: reopenTime(this.#o, this.#source, alarm) }, personNo),
