@@ -53,13 +53,13 @@ export function PendingMessage({ send, author, onRetry, onDiscard }: PendingMess
         <AuthorDisc author={author} />
       </div>
       <div>
+        <PriorityLabel priority={send.priority} />
         <div className={isFailed ? undefined : css.pending}>
-          <PriorityLabel priority={send.priority} />
           {send.body !== fileNames(files) && (
             <MessageBody text={send.body} data={send.format && { format: send.format }} />
           )}
-          {send.ack && <AckRequested />}
         </div>
+        {send.ack && <AckRequested />}
         <UploadList uploads={uploads} place={send.id} isDraft={false} />
         {isFailed ? (
           <div className={css.failed} role="alert">
