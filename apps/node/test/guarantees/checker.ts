@@ -300,7 +300,7 @@ function* finalState(fault: Fault, history: History, { skewMs }: CheckOptions): 
             (display.coversAll && other.sent.marker !== sent.marker),
         ),
     )
-    if (first === undefined) continue
+    if (first === undefined || history.ownedUntil(first, sent) < at) continue
     if (state === 'open')
       yield ['acknowledgement-lost', `open at ${place}, although ${first.display.person} took it`]
     else if (

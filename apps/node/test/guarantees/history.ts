@@ -108,6 +108,16 @@ export class History {
     )
   }
 
+  /** A fault with a key rings again when its taker leaves its channel, or that of an escalation. Infinity: they never do. */
+  ownedUntil({ at, display }: Press, { key, channel: own }: Entry<'sent'>): number {
+    if (key === undefined) return Infinity
+    const channels = [own, ...(this.targets.get(own) ?? [])]
+    const ends = this.members
+      .filter(({ person, channel }) => person === display.person && channels.includes(channel))
+      .flatMap(({ periods }) => periods.map(({ end }) => end))
+    return Math.min(...ends.filter((end) => end >= at))
+  }
+
   placeOf(display: Entry<'shown'>): string | undefined {
     return this.devices.find(({ device }) => device === display.device)?.place
   }

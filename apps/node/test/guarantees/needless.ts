@@ -40,9 +40,11 @@ function causeOf(ring: Ring, fault: Fault, history: History, graceMs: number): s
     return lastedAt(subtract([{ start, end: Infinity }], outages), graceMs) < ring.at
   }
   const isInTime = (at: number) => withdrawn?.by !== 'superseded' || at < withdrawn.at
-  const taker = presses.find(
-    ({ told, at, display }) => told === 'accepted' && isInTime(at) && isAfter(at, history.placeOf(display)),
-  )
+  const taker = presses
+    .filter((press) => ring.at < history.ownedUntil(press, sent))
+    .find(
+      ({ told, at, display }) => told === 'accepted' && isInTime(at) && isAfter(at, history.placeOf(display)),
+    )
   // An answer at a site may not have reached the report that replaced the text.
   if (taker && (withdrawn?.by !== 'superseded' || ring.at < withdrawn.at))
     return `${taker.display.person} had taken it`
