@@ -7,6 +7,7 @@ import { playTable } from './table/play-table.ts'
 import { protocolCases } from './table/protocol-cases.ts'
 import { repeatCases } from './table/repeat-cases.ts'
 import { staffCases } from './table/staff-cases.ts'
+import { unreadableCases } from './table/unreadable-cases.ts'
 import { webhookCases } from './table/webhook-cases.ts'
 import { wordingCases } from './table/wording-cases.ts'
 
@@ -19,6 +20,7 @@ test('the alarm table has no missed and no needless ring', { timeout }, async ()
   const cases = [
     ...protocolCases,
     ...webhookCases,
+    ...unreadableCases,
     ...equipmentCases,
     ...repeatCases,
     ...staffCases,

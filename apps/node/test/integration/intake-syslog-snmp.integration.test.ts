@@ -211,13 +211,18 @@ const v3 = (
     : ['-l', 'authPriv', '-x', priv.toUpperCase(), '-X', secret.priv]),
 ]
 
-test('a trap keeps its numbers and its legacy texts', async () => {
+test('a trap keeps its numbers, and its texts are read in the encoding of its source', async () => {
+  const setEncoding = (encoding: string) =>
+    node.owner.api.equipment.setRules.mutate({ source: 'ups-2', encoding })
+  await expect(setEncoding('ansi')).rejects.toThrow('name of an encoding')
+  await setEncoding('latin1')
   const values = ['s', 'Rack 2', 'i', '-41', 'C', '16706', 'x', '54fc72206f6666656e00', 'F', '21.3']
   const variables = values.flatMap((each, at) => (at % 2 === 0 ? [`${maker}.${at / 2}`, each] : [each]))
   await send('snmptrap', ['-v2c', '-cany'], ...variables)
   expect(await posted(1)).toEqual([
     trapOf(`Rack 2, ${maker}.1 = -41, ${maker}.2 = 16706, Tür offen, ${maker}.4 = 21.3`),
   ])
+  await setEncoding('utf-8')
 })
 
 test('an inform that cannot be stored is not acknowledged', async () => {

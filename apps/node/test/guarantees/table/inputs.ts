@@ -11,13 +11,14 @@ import type { ModelNode } from '../model/facility.ts'
 type Variable = [oid: string, value: number | string | { oid: string }]
 
 export type Input =
-  | { protocol: 'webhook'; body: string; type: string; query: string }
+  | { protocol: 'webhook'; body: string | Buffer; type: string; query: string }
   | { protocol: 'ntfy'; body: string; query: string }
   | { protocol: 'api'; post: object }
-  | { protocol: 'syslog'; line: string }
+  /** `from`: another address than the source's. */
+  | { protocol: 'syslog'; line: string | Buffer; from?: string }
   | { protocol: 'snmp'; oid: string; variables: Variable[] }
   | { protocol: 'mail'; subject: string; body: string }
-  | { protocol: 'mqtt'; topic: string; payload: string }
+  | { protocol: 'mqtt'; topic: string; payload: string | Buffer }
 
 /** An object is sent as JSON. */
 export const hook = (body: string | object, query = 'ack=10m'): Input =>
@@ -62,7 +63,11 @@ export async function send(source: Source, input: Input): Promise<void> {
     case 'api':
       return void (await node.api(token).messages.post.mutate({ channel, text: '', ...input.post }))
     case 'syslog':
-      return await sendDatagram(source, node.inputPorts.syslogPort, Buffer.from(input.line))
+      return await sendDatagram(
+        { ...source, address: input.from ?? source.address },
+        node.inputPorts.syslogPort,
+        Buffer.from(input.line),
+      )
     case 'snmp':
       return await sendDatagram(source, node.inputPorts.snmpPort, trapPacket(input.oid, input.variables))
     case 'mail':
@@ -82,7 +87,7 @@ export async function send(source: Source, input: Input): Promise<void> {
 export async function request(
   { node, token }: Source,
   path: string,
-  body: string,
+  body: string | Buffer,
   type = 'text/plain',
 ): Promise<void> {
   const headers = { authorization: `Bearer ${token}`, 'content-type': type }

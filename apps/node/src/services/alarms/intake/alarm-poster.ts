@@ -217,7 +217,13 @@ export class AlarmPoster {
           sender: senderOf(alarm, isRelayed),
           text: alarm.text,
           nodeText: alarm.nodeText,
-          notes: [...notes, ...more, ...delayNotes(alarm, clock), ...(isOutdated ? [outdatedNote] : [])],
+          notes: [
+            ...(alarm.notes ?? []),
+            ...notes,
+            ...more,
+            ...delayNotes(alarm, clock),
+            ...(isOutdated ? [outdatedNote] : []),
+          ],
         })
         const occasion = {
           id,

@@ -7,6 +7,8 @@ import { deviceBoundary, type ProtocolOptions } from './protocol.ts'
 
 /** Connections of all devices, and of one address. */
 export const maxConnections = { all: 2000, ofAddress: 20 } as const
+/** Connections of unknown addresses that are open until they have named their sender, and the bytes that are read of each. */
+export const strangerLimits = { connections: 20, ms: 5000, bytes: 4096 } as const
 /** The first byte of a client that wants TLS; no other protocol here begins so. */
 const tlsHandshake = 22
 
@@ -30,11 +32,13 @@ export function deviceTls(trust: ProtocolOptions['trust']) {
 /**
  * Listens for known devices on one TCP port, with TLS and without it: the client's first byte says which. An address that has too many
  * connections loses its oldest one, which a device without power has left behind.
+ * @param nameIn finds the sender's name in the first bytes of a connection that is refused
  * @returns what ends it
  */
 export async function hearDevices(
   { port, host, intake, trust, logger }: ProtocolOptions,
   take: (socket: Socket, address: string) => void,
+  nameIn: (start: Buffer) => string | undefined,
 ): Promise<() => void> {
   /** By address, the oldest first. */
   const open = new Map<string, Set<Socket>>()
@@ -48,9 +52,25 @@ export async function hearDevices(
   tls.on('tlsClientError', (error, socket: Socket & { _parent?: Socket }) =>
     intake.drop(socket._parent?.remoteAddress ?? '', 'malformed', `TLS handshake failed: ${error.message}`),
   )
+  const strangers = new Set<Socket>()
+  const refuse = (socket: Socket, address: string): void => {
+    if (strangers.size >= strangerLimits.connections || !intake.wantsName(address))
+      return void socket.destroy()
+    strangers.add(socket)
+    socket.on('close', () => strangers.delete(socket)).on('error', () => socket.destroy())
+    socket.setTimeout(strangerLimits.ms, () => socket.destroy())
+    socket.once(
+      'data',
+      boundaryOf(socket).guard((first: Buffer) => {
+        socket.destroy()
+        const name = nameIn(first.subarray(0, strangerLimits.bytes))
+        if (name) intake.refusedName(address, name)
+      }),
+    )
+  }
   const accept = (socket: Socket): void => {
     const address = socket.remoteAddress ?? ''
-    if (!intake.knows(address)) return void socket.destroy()
+    if (!intake.knows(address)) return void refuse(socket, address)
     const own = (open.get(address) ?? new Set()).add(socket)
     open.set(address, own)
     const [oldest] = own
@@ -89,6 +109,6 @@ export async function hearDevices(
   server.on('error', (error) => logger.error({ err: error }, 'a device could not connect'))
   return () => {
     server.close()
-    for (const own of open.values()) for (const socket of own) socket.destroy()
+    for (const own of [...open.values(), strangers]) for (const socket of own) socket.destroy()
   }
 }

@@ -33,6 +33,7 @@ import { AlarmPoster, type AlarmPosterOptions } from './alarm-poster.ts'
 import { Drops } from './drops.ts'
 import { InputAlerts, type InputAlertsOptions } from './input-alerts.ts'
 import { InputPorts, type InputPortsOptions } from './input-ports.ts'
+import { MovedDevices } from './moved-devices.ts'
 import { NodeFaults } from './node-faults.ts'
 import type { Protocol, ProtocolIntake } from './protocol.ts'
 import { restoredInputsCheck } from './restored-inputs.ts'
@@ -114,6 +115,7 @@ export class Intake implements Part {
   /** By program ID. */
   #programs: Map<string, DeviceProgram> | null = null
   readonly #drops: Drops
+  readonly #moved: MovedDevices
   readonly #alerts: InputAlerts
   readonly #dispatcher: Dispatcher
   readonly #returns: AlarmPoster['returns']
@@ -173,6 +175,21 @@ export class Intake implements Part {
       known: this.known,
     })
     this.clients = new ClientAlarms({ ...shared, spool, dispatcher: this.#dispatcher })
+    this.#moved = new MovedDevices({
+      journal: spool.journal,
+      clock: options.clock,
+      rings: (id) =>
+        options.directory.people.get(id)?.status === 'active' && this.submitter.traitsOf(id).rings,
+      ring: (id, alarm, sender) => {
+        const program = options.directory.people.get(id)
+        if (program !== undefined)
+          this.submitter
+            .fromDevice(alarm, program, sender)
+            .catch((err) =>
+              options.logger.error({ err }, 'the new address of a device could not be reported'),
+            )
+      },
+    })
     this.faults = new NodeFaults({ ...shared, spool, submitter: this.submitter })
     this.#announcer = new SpoolAnnouncer({ ...shared, spool, poster, hasToken })
     this.jobs.push(this.#announcer.job)
@@ -240,7 +257,21 @@ export class Intake implements Part {
       const entry = this.#entryAt(address)
       return entry === undefined ? null : this.#o.snmpUsers.of(entry.program.id)
     }
-    return { knows: (address) => identify(address) !== undefined, take, drop, snmpUserAt }
+    const programAt = (address: string) => this.#entryAt(address)?.program.id
+    return {
+      ...{ take, drop, snmpUserAt },
+      knows: (address) => identify(address) !== undefined,
+      traitsAt: (address) => {
+        const id = programAt(address)
+        return id === undefined ? { rings: false } : this.submitter.traitsOf(id)
+      },
+      heardName: (address, name) => {
+        const id = programAt(address)
+        if (id !== undefined && name !== '') this.#moved.heard(id, senderAt(address), name)
+      },
+      wantsName: (address) => this.#moved.knowsNames(protocol) && programAt(address) === undefined,
+      refusedName: (address, name) => this.#moved.refused(senderAt(address), name),
+    }
   }
 
   async #checkUdp(): Promise<void> {

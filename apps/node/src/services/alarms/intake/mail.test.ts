@@ -41,8 +41,22 @@ test.each([
   ['no content', 'Date: today\n\n', 'Mail from ups2: (empty)'],
   ['no headers', 'Alarm: pump 3\nis hot\n', 'Alarm: pump 3\nis hot'],
   ['no empty line', 'Subject: Pump\nTemperature: 85\n', 'Pump: Temperature: 85'],
-  ['undeclared Latin-1', 'Subject: K\xfchlraum\n\n9 \xb0C', 'Kühlraum: 9 °C'],
-  ['Latin-1 declared as UTF-8', 'Content-Type: text/plain; charset="UTF-8"\n\nT\xfcr', 'Tür'],
+  [
+    'a raw subject',
+    'Subject: \xc4\xe0\n \xc4\xe0\nContent-Type: text/plain; charset=windows-1251\n\n\xc4\xe0',
+    'Да Да: Да',
+  ],
+  ['an encoded subject', 'Subject: =?latin1?q?T=FCr?= 2\n\nT\xc3\xbcr', 'Tür 2: Tür'],
+  ['a charset in its HTML', 'Content-Type: text/html\n\n<meta charset="koi8-r">\xe4\xc1', 'Да'],
+  [
+    'a short report that mentions HTML',
+    multipart(
+      'alternative',
+      '\nService: File index.html\nEvent: OK -> CRIT',
+      'Content-Type: text/html\n\n<p>CRIT</p>',
+    ),
+    'NAS: Service: File index.html\nEvent: OK -> CRIT',
+  ],
   ['UTF-8 declared as ASCII', 'Content-Type: text/plain; charset=us-ascii\n\nT\xc3\xbcr', 'Tür'],
 ])('the text of a mail with %s', async (_, mail, text) => {
   expect((await read(mail)).text).toBe(text)
@@ -54,6 +68,13 @@ test('attachments keep their bytes, and a mail whose parts are not found is atta
   ])
   const { files } = await read(multipart('mixed', '\ntext').replace('boundary=b', 'boundary=other'))
   expect(files).toMatchObject([{ name: 'original.eml' }])
+})
+
+test('the icons of an HTML part are no attachments, but an embedded camera image is', async () => {
+  const inline = (name: string, type: string) =>
+    `Content-Type: image/${type}; name="${name}"\nContent-ID: <${name}>\nContent-Disposition: inline\n\nx`
+  const parts = ['Content-Type: text/html\n\nCRIT', inline('logo.png', 'png'), inline('gate.jpg', 'jpeg')]
+  expect((await read(multipart('related', ...parts))).files).toMatchObject([{ name: 'gate.jpg' }])
 })
 
 test('HTML beyond the limit is marked and attached', async () => {

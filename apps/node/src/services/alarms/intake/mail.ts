@@ -1,9 +1,11 @@
 import { once } from 'node:events'
-import { inEnglish, msg } from '@holdfast/api/contract/node-text'
+import { inEnglish, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { SMTPServerDataStream, SMTPServerSession } from 'smtp-server'
-import { deviceTls, maxConnections } from './device-server.ts'
+import { Decoder, tooLargeNote } from '../../../platform/decoder.ts'
+import { deviceTls, maxConnections, strangerLimits } from './device-server.ts'
+import type { DropReason } from './drops.ts'
 import { alarmOfMail } from './mail-content.ts'
-import { deviceBoundary, type Protocol, type ProtocolIntake } from './protocol.ts'
+import { deviceBoundary, type Protocol, type ProtocolIntake, takeUnreadable } from './protocol.ts'
 import { DeviceSmtpServer } from './smtp-dialect.ts'
 
 const mailLimits = {
@@ -12,8 +14,12 @@ const mailLimits = {
   bufferedBytes: 100 * 1024 * 1024,
   /** A mail up to this size is accepted even when that buffer is full. */
   smallBytes: 64 * 1024,
+  /** The start of a mail that is shown if it cannot be parsed. */
+  rawBytes: 4096,
   recipients: 100,
 } as const
+
+const malformedNote = msg`The mail cannot be parsed, so its start is shown as it was sent.`
 
 /** Refusals that are counted where they are decided. The library words all others. */
 const busyText = msg`Too many large mails are being received. Try again.`
@@ -40,6 +46,17 @@ export const takeMail: Protocol = async ({ port, host, intake, trust, logger }) 
   const receiver = new MailReceiver(intake)
   const boundaryOf = (address: string, end: () => void) =>
     deviceBoundary({ intake, logger }, 'smtp', address, end)
+  /** The sessions of unknown addresses, which may go as far as naming their sender. */
+  const strangers = new Set<string>()
+  const admitStranger = (id: string, address: string): boolean => {
+    if (strangers.size >= strangerLimits.connections || !intake.wantsName(address)) return false
+    strangers.add(id)
+    setTimeout(() => {
+      for (const each of server.connections) if (each.id === id) each._socket.destroy()
+      strangers.delete(id)
+    }, strangerLimits.ms).unref()
+    return true
+  }
   const server: DeviceSmtpServer = new DeviceSmtpServer(
     {
       ...deviceTls(trust),
@@ -48,9 +65,10 @@ export const takeMail: Protocol = async ({ port, host, intake, trust, logger }) 
       maxClients: maxConnections.all,
       maxRecipients: mailLimits.recipients,
       size: mailLimits.bytes,
-      onConnect: ({ remoteAddress }, done) =>
+      onConnect: ({ id, remoteAddress }, done) =>
         boundaryOf(remoteAddress, () => done(errorOf('failed'))).run(() => {
-          if (!intake.knows(remoteAddress)) return done(errorOf('unknown'))
+          if (!intake.knows(remoteAddress))
+            return done(admitStranger(id, remoteAddress) ? null : errorOf('unknown'))
           const own = [...server.connections].filter((each) => each.remoteAddress === remoteAddress)
           if (own.length > maxConnections.ofAddress) {
             intake.drop(remoteAddress, 'too-many-connections', 'a new connection was refused')
@@ -58,6 +76,12 @@ export const takeMail: Protocol = async ({ port, host, intake, trust, logger }) 
           }
           server.updateSecureContext(deviceTls(trust))
           done()
+        }),
+      onMailFrom: ({ address }, { id, remoteAddress }, done) =>
+        boundaryOf(remoteAddress, () => done(errorOf('failed'))).run(() => {
+          if (!strangers.has(id)) return done()
+          intake.refusedName(remoteAddress, address)
+          done(errorOf('unknown'))
         }),
       onData: (stream, session, done) =>
         boundaryOf(session.remoteAddress, () => done(errorOf('failed'))).run(async () => {
@@ -67,7 +91,13 @@ export const takeMail: Protocol = async ({ port, host, intake, trust, logger }) 
     },
     (address, code, text) => {
       if (Object.values(refusals).some(([, own]) => own === text)) return
-      intake.drop(address, code === 552 ? 'too-large' : 'refused-envelope', `${code} ${text}`)
+      if (code !== 552) return intake.drop(address, 'refused-envelope', `${code} ${text}`)
+      boundaryOf(address, () => {}).run(() =>
+        takeUnreadable(intake, address, { text: '(mail)', note: tooLargeNote }, [
+          'too-large',
+          `${code} ${text}`,
+        ]),
+      )
     },
     (socket) => boundaryOf(socket.remoteAddress ?? '', () => socket.destroy()),
   )
@@ -97,7 +127,6 @@ class MailReceiver {
     const chunks: Buffer[] = []
     let bytes = 0
     let isBusy = false
-    let isParsed = false
     try {
       for await (const chunk of stream as AsyncIterable<Buffer>) {
         isBusy ||=
@@ -107,29 +136,33 @@ class MailReceiver {
         bytes += chunk.length
         this.#bufferedBytes += chunk.length
       }
-      if (stream.sizeExceeded || isBusy) {
-        const refusal = stream.sizeExceeded ? 'tooLarge' : 'busy'
-        this.#intake.drop(
-          remoteAddress,
-          stream.sizeExceeded ? 'too-large' : 'not-stored',
-          stream.sizeExceeded ? refusals.tooLarge[1] : busyText,
-        )
-        return refusal
+      if (isBusy && !stream.sizeExceeded) {
+        this.#intake.drop(remoteAddress, 'not-stored', busyText)
+        return 'busy'
       }
-      const alarm = await alarmOfMail(
-        Buffer.concat(chunks.splice(0)),
-        envelope.mailFrom ? envelope.mailFrom.address : '',
-      )
-      isParsed = true
       const to = envelope.rcptTo.map(({ address }) => address.replace(/@.*$/, ''))
-      return (await this.#intake.take({ ...alarm, to, awaitsConfirmation: true }, remoteAddress))
-        ? null
-        : 'notStored'
-    } catch (error) {
-      // The device would not repeat a mail that is refused as unreadable.
-      if (isParsed) throw error
-      this.#intake.drop(remoteAddress, 'malformed', String(error))
-      return 'unreadable'
+      const name = envelope.mailFrom ? envelope.mailFrom.address : ''
+      this.#intake.heardName(remoteAddress, name)
+      const common = { to, awaitsConfirmation: true }
+      const raw = Buffer.concat(
+        chunks.splice(0),
+        stream.sizeExceeded ? Math.min(bytes, mailLimits.smallBytes) : bytes,
+      )
+      const { encoding, rings } = this.#intake.traitsAt(remoteAddress)
+      const alarm = await alarmOfMail(raw, name, new Decoder(encoding)).catch((error: unknown) =>
+        String(error),
+      )
+      if (typeof alarm !== 'string' && !stream.sizeExceeded)
+        return (await this.#intake.take({ ...alarm, ...common }, remoteAddress)) ? null : 'notStored'
+      const shown =
+        typeof alarm === 'string'
+          ? { text: new Decoder(encoding).peek(raw.subarray(0, mailLimits.rawBytes)) }
+          : { ...alarm, files: [] }
+      const [note, refusal, drop]: [NodeText, Refusal, [DropReason, string]] = stream.sizeExceeded
+        ? [tooLargeNote, 'tooLarge', ['too-large', refusals.tooLarge[1]]]
+        : [malformedNote, 'unreadable', ['malformed', String(alarm)]]
+      if (await takeUnreadable(this.#intake, remoteAddress, { ...shown, ...common, note }, drop)) return null
+      return rings ? 'notStored' : refusal
     } finally {
       this.#bufferedBytes -= bytes
     }

@@ -3,7 +3,7 @@ import { alarmOfMessage } from './mqtt-payload.ts'
 
 test.each<[string, Buffer, string]>([
   ['UTF-8', Buffer.from('\ufeffTür offen'), 'Tür offen'],
-  ['Windows-1252', Buffer.from('T\xfcr 9 \xb0C \x80', 'latin1'), 'Tür 9 °C €'],
+  ['cut Cyrillic text', Buffer.from('Авария').subarray(0, -1), 'Авари\ufffd'],
   ['UTF-16', Buffer.from('\ufeffTür', 'utf16le'), 'Tür'],
   ['a C string', Buffer.from('ON\0'), 'ON'],
   ['a padded C string', Buffer.from('OPEN\0\0\0\0'), 'OPEN'],
@@ -32,7 +32,13 @@ test.each([
   ],
   ['{"text":"hot","priority":3}', { text: 't: hot (priority=3)', priority: 'normal' }],
   ['{"value":85,"priority":"HIGH"}', { text: 't: {"value":85,"priority":"HIGH"}', priority: 'high' }],
-  ['{"text":', { text: 't: {"text":', priority: 'normal' }],
+  ['{"text":', { text: 't: {"text":', priority: 'normal', isUnreadable: true }],
+  [
+    '{"text":"P3","priority":"urgent","key":"p3","flow":NaN,}',
+    { text: 't: P3 (key=p3, flow=NaN)', priority: 'urgent', key: 'p3' },
+  ],
+  ['{"text":"Gas","priority":"critical"}', { text: 't: Gas (priority=critical)', priority: 'urgent' }],
+  ['{"text":"Gas","severity":"warning"}', { text: 't: Gas (severity=warning)', priority: 'high' }],
 ])('JSON loses no field: %s', (json, alarm) => {
   expect(alarmOfMessage('t', Buffer.from(json))).toMatchObject(alarm)
 })

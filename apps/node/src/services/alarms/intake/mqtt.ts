@@ -1,11 +1,18 @@
 import type { Socket } from 'node:net'
 import { type IConnectPacket, type IPublishPacket, type Packet, parser, writeToStream } from 'mqtt-packet'
+import { charsetOf, Decoder, tooLargeNote } from '../../../platform/decoder.ts'
 import type { ErrorBoundary } from '../../../platform/error-boundary.ts'
 import { newId } from '../../../platform/random.ts'
 import type { Alarm } from './alarm.ts'
 import { hearDevices } from './device-server.ts'
 import { alarmOfMessage } from './mqtt-payload.ts'
-import { deviceBoundary, type Protocol, type ProtocolIntake, type ProtocolOptions } from './protocol.ts'
+import {
+  deviceBoundary,
+  type Protocol,
+  type ProtocolIntake,
+  type ProtocolOptions,
+  takeUnreadable,
+} from './protocol.ts'
 
 const bounds = {
   /** A connection that sends a longer packet ends. */
@@ -44,11 +51,29 @@ writeToStream.cacheNumbers = false
 export const takeMqtt: Protocol = async (options) => {
   /** By address and client id: two devices may have the same one. */
   const sessions = new Map<string, Session>()
-  const end = await hearDevices(options, (socket, address) => new Session(socket, address, options, sessions))
+  const end = await hearDevices(
+    options,
+    (socket, address) => new Session(socket, address, options, sessions),
+    clientIdIn,
+  )
   return () => {
     for (const session of sessions.values()) session.end(reasons.shuttingDown)
     end()
   }
+}
+
+function clientIdIn(start: Buffer): string | undefined {
+  let clientId: string | undefined
+  const packets = parser()
+  packets.on('packet', (packet: Packet) => {
+    if (packet.cmd === 'connect') clientId = packet.clientId
+  })
+  // Other bytes name nobody.
+  packets.on('error', () => {})
+  try {
+    packets.parse(start)
+  } catch {}
+  return clientId
 }
 
 /** One connection. */
@@ -112,7 +137,16 @@ class Session {
 
   #refuse(reasonCode: number, detail: string): void {
     if (this.#isOver) return
-    this.#intake.drop(this.#address, reasonCode === reasons.tooLarge ? 'too-large' : 'malformed', detail)
+    if (reasonCode !== reasons.tooLarge) this.#intake.drop(this.#address, 'malformed', detail)
+    else
+      this.#boundary.run(() =>
+        takeUnreadable(
+          this.#intake,
+          this.#address,
+          { text: '(MQTT message)', device: this.#clientId, note: tooLargeNote },
+          ['too-large', detail],
+        ),
+      )
     this.end(reasonCode)
   }
 
@@ -135,7 +169,8 @@ class Session {
   #connect({ clientId, protocolVersion = 4, keepalive = 0, will }: IConnectPacket): void {
     this.#version = protocolVersion
     this.#clientId = clientId
-    this.#will = will ? { ...alarmOfMessage(will.topic, Buffer.from(will.payload)), device: clientId } : null
+    this.#will = will ? this.#alarmOf(will) : null
+    this.#intake.heardName(this.#address, clientId)
     // One and a half times what the device has promised (section 3.1.2.10); 0: it promises nothing.
     this.#socket.setTimeout(keepalive * 1500)
     const id = clientId || newId('device')
@@ -186,17 +221,21 @@ class Session {
   }
 
   /** @returns whether the message may be confirmed */
-  async #store({ topic, payload, qos, retain }: IPublishPacket): Promise<boolean> {
+  async #store(packet: IPublishPacket): Promise<boolean> {
+    const { topic, payload, qos, retain } = packet
     // It is no alarm: it only clears the topic at a broker (section 3.3.1.3).
     if (retain && payload.length === 0) {
       this.#intake.drop(this.#address, 'empty', `empty retained message on ${topic}`)
       return true
     }
-    const alarm = alarmOfMessage(topic, Buffer.from(payload))
-    return await this.#intake.take(
-      { ...alarm, device: this.#clientId, awaitsConfirmation: qos > 0 },
-      this.#address,
-    )
+    return await this.#intake.take({ ...this.#alarmOf(packet), awaitsConfirmation: qos > 0 }, this.#address)
+  }
+
+  #alarmOf({ topic, payload, properties }: NonNullable<IConnectPacket['will']> | IPublishPacket): Alarm {
+    const decoder = new Decoder(this.#intake.traitsAt(this.#address).encoding)
+    // MQTT 5, section 3.3.2.3.
+    const charset = properties?.payloadFormatIndicator ? 'utf-8' : charsetOf(properties?.contentType)
+    return { ...alarmOfMessage(topic, Buffer.from(payload), decoder, charset), device: this.#clientId }
   }
 
   #send(packet: Packet): void {

@@ -30,6 +30,8 @@ async function listen(protocol: Protocol) {
     take: async ({ text }: Alarm) => (text.includes('bad') ? Promise.reject(bug) : taken.push(text) > 0),
     drop: vi.fn(),
     snmpUserAt: () => null,
+    traitsAt: () => ({ rings: false }),
+    ...{ heardName() {}, wantsName: () => false, refusedName() {} },
   }
   const error = vi.fn()
   const trust = (() => ({ node: { key, certificate }, domain: null })) as unknown as ProtocolOptions['trust']

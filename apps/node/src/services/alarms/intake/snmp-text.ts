@@ -1,5 +1,6 @@
 /** Turns a trap into an alarm: its name, then every variable in the sender's order. */
 
+import { Decoder } from '../../../platform/decoder.ts'
 import { formerNameOfTrap } from '../../../upgrade/alarm-keys.ts'
 import type { ReportFields } from '../rules/report.ts'
 import type { Alarm } from './alarm.ts'
@@ -16,19 +17,21 @@ import {
 import type { Notification, Varbind } from './snmp-pdu.ts'
 import { formatValue, textOf } from './snmp-values.ts'
 
-export function alarmOfTrap(trap: Notification): Alarm {
+export function alarmOfTrap(trap: Notification, decoder = new Decoder()): Alarm {
   const { oid, agent, varbinds } = trap
   const standardOid = standardOidOf(oid)
   const known = traps[standardOid]
   const [name, usual] = known ?? [`Trap ${oid}`.trim(), 'normal']
   const values = varbinds.map(
-    (varbind) => textOf(varbind) ?? (known ? describe(varbind) : `${varbind.oid} = ${formatValue(varbind)}`),
+    (varbind) =>
+      textOf(varbind, decoder) ??
+      (known ? describe(varbind, decoder) : `${varbind.oid} = ${formatValue(varbind)}`),
   )
   const [raised] =
     standardOid === upsAlarmAdded
       ? varbinds.flatMap((each) => upsAlarms.get(formatValue(each))?.[1] ?? [])
       : []
-  const fields: ReportFields = { trap: known ? name : oid, ...fieldsOf(trap) }
+  const fields: ReportFields = { trap: known ? name : oid, ...fieldsOf(trap, decoder) }
   const hasCounter = standardOid === upsOnBattery.trap && /^\d{1,9}$/.test(fields.upsSecondsOnBattery ?? '')
   return {
     text: values.length === 0 ? name : `${name}: ${values.join(', ')}`,
@@ -38,10 +41,11 @@ export function alarmOfTrap(trap: Notification): Alarm {
     ...(hasCounter && { activeS: Number(fields.upsSecondsOnBattery) }),
     formerName: formerNameOfTrap(standardOid, interfaceOf(varbinds), varbinds.map(formatValue)),
     ...(agent !== undefined && { device: agent }),
+    ...decoder.remarks,
   }
 }
 
-function fieldsOf({ oid, varbinds }: Notification): ReportFields {
+function fieldsOf({ oid, varbinds }: Notification, decoder: Decoder): ReportFields {
   const trap = standardOidOf(oid)
   const values = trap === upsOnBattery.trap ? [upsOnBattery.alarm] : varbinds.map(formatValue)
   const isUpsAlarm = [upsOnBattery.trap, upsAlarmAdded, upsAlarmRemoved].includes(trap)
@@ -52,20 +56,20 @@ function fieldsOf({ oid, varbinds }: Notification): ReportFields {
       upsAlarm: values.map((value) => upsAlarms.get(value)?.[0]).find(Boolean) ?? values.join(),
     }),
     ...(index !== '' && { interface: index }),
-    ...Object.fromEntries(varbinds.map(variableOf)),
+    ...Object.fromEntries(varbinds.map((each) => variableOf(each, decoder))),
   }
 }
 
 /** A variable of a standard trap. */
-const describe = (varbind: Varbind): string =>
-  upsAlarms.get(formatValue(varbind))?.[0] ?? variableOf(varbind).join(' = ')
+const describe = (varbind: Varbind, decoder: Decoder): string =>
+  upsAlarms.get(formatValue(varbind))?.[0] ?? variableOf(varbind, decoder).join(' = ')
 
 /** By name where a standard MIB has one. */
-function variableOf(varbind: Varbind): [name: string, value: string] {
+function variableOf(varbind: Varbind, decoder: Decoder): [name: string, value: string] {
   const value = formatValue(varbind)
   const dot = varbind.oid.lastIndexOf('.')
   const [name, labels] = objects[varbind.oid.slice(0, dot)] ?? []
-  if (name === undefined) return [varbind.oid, textOf(varbind) ?? value]
+  if (name === undefined) return [varbind.oid, textOf(varbind, decoder) ?? value]
   const instance = varbind.oid.slice(dot)
   const label = labels?.[Number(value) - 1]
   return [name + (instance === '.0' ? '' : instance), label === undefined ? value : `${label} (${value})`]

@@ -1,6 +1,6 @@
 /** Formats the values of SNMP variables by their type (RFC 2578, section 7.1). */
 import { isUtf8 } from 'node:buffer'
-import { decodeLegacyText } from './legacy-text.ts'
+import type { Decoder } from '../../../platform/decoder.ts'
 import { type Element, oidOf, tags } from './snmp-ber.ts'
 
 const hex = (bytes: Buffer): string =>
@@ -67,21 +67,26 @@ const formats: Record<number, (content: Buffer) => string | null> = {
 export const formatValue = ({ tag, content }: Element): string => formats[tag]?.(content) ?? hex(content)
 
 const controls = /[^\P{Cc}\t\r\n]/u
-const wordCharacters = /[\p{L}\d\s.,:!?%°/()+=_€–-]/gu
+const wordCharacters = /[\p{L}\d\s.,:!?%°/()+=_€–\ufffd-]/gu
 /** Up to this length, a string may well be an address or a bit field. */
 const shortBytes = 8
 
 /** The text of an octet string; null: the value has another type, or is empty or binary. */
-export function textOf({ tag, content }: Element): string | null {
+export function textOf({ tag, content }: Element, decoder: Decoder): string | null {
   if (tag !== tags.octets) return null
   // Agents written in C send the terminating NUL, or a whole padded buffer.
   const bytes = content.subarray(0, content.findLastIndex((byte) => byte !== 0) + 1)
-  const text = decodeLegacyText(bytes)
+  const text = decoder.peek(bytes)
   if (text.trim() === '') return null
-  if (isUtf8(bytes) && !controls.test(text)) return text.trim()
-  // Almost any bytes are valid Windows-1252, so the result must also look like words.
+  const hasControls = controls.test(text)
+  // Almost any bytes are valid in some encodings, so the result must also look like words.
   const wordShare = (text.match(wordCharacters)?.length ?? 0) / text.length
-  const isMostlyAscii = isUtf8(bytes) || bytes.filter((byte) => byte < 0x80).length * 2 >= bytes.length
-  const isText = isMostlyAscii && wordShare >= (bytes.length <= shortBytes ? 1 : 0.8)
-  return isText ? text.replaceAll(new RegExp(controls, 'gu'), ' ').trim() : null
+  const isMostlyAscii = bytes.filter((byte) => byte < 0x80).length * 2 >= bytes.length
+  const isShort = bytes.length <= shortBytes
+  const isWords =
+    isMostlyAscii ||
+    isUtf8(bytes) ||
+    (!hasControls && (!isShort || /^[^\p{Script=Latin}\ufffd]+$/u.test(text)))
+  const isText = (isUtf8(bytes) && !hasControls) || (isWords && wordShare >= (isShort ? 1 : 0.8))
+  return isText ? decoder.text(bytes).replaceAll(new RegExp(controls, 'gu'), ' ').trim() : null
 }

@@ -3,11 +3,14 @@ import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cases } from '../../../../test/effort.ts'
 import { seedOr } from '../../../../test/seed.ts'
+import { Decoder } from '../../../platform/decoder.ts'
 import { decide } from '../rules/decide.ts'
 import type { Alarm } from './alarm.ts'
 import { SnmpReceiver } from './snmp.ts'
 import { encode, encodeInteger, encodeOid, tags } from './snmp-ber.ts'
+import type { Notification } from './snmp-pdu.ts'
 import { pduTags } from './snmp-pdu.ts'
+import { alarmOfTrap } from './snmp-text.ts'
 
 const from = { address: '10.0.1.7', port: 40_000 }
 const maker = '1.3.6.1.4.1.32473'
@@ -65,6 +68,7 @@ function receiving(store: () => Promise<boolean> = async () => true, known: Snmp
     },
     drop: (_address, reason, detail) => void drops.push(`${reason}: ${detail}`),
     snmpUserAt: () => known,
+    traitsAt: () => ({ rings: false }),
   })
   return { alarms, drops, receive: (datagram: Buffer) => receiver.receive(datagram, from) }
 }
@@ -88,8 +92,8 @@ test('link up clears the link down of the same interface, in any SNMP version', 
   await receive(v1(maker, '0a000001', 3, 0))
   const source = { rules: [], presets: ['link-traps'], keysSpanTopics: false, alarmRule: null }
   expect(alarms.map((alarm) => decide(source, alarm))).toMatchObject([
-    { action: 'ring', key: 'link 7' },
-    { action: 'clear', key: 'link 7' },
+    { action: 'ring', key: { name: 'link 7' } },
+    { action: 'clear', key: { name: 'link 7' } },
     { action: 'clear', key: undefined },
   ])
   expect(alarms.map(({ formerName }) => formerName.name)).toEqual(['link 7', 'link 7', 'link '])
@@ -127,12 +131,21 @@ test.each<[string, Buffer]>([
 test.each([
   ['On battery\0\0\0', 'On battery'],
   ['On battery\0since noon', 'On battery since noon'],
-  ['T\xfcr offen', 'Tür offen'],
   ['T\xc3\xbcr offen', 'Tür offen'],
-  ['9 \xb0C\0', '9 °C'],
-  ['\x84Halle 2\x93 kostet 5 \x80', '„Halle 2“ kostet 5 €'],
 ])('the octet string %j is text', async (bytes, shown) => {
   expect((await alarmOf(v2c(maker, [[maker, text(bytes)]])))?.text).toBe(`Trap ${maker}: ${shown}`)
+})
+
+test.each([
+  ['T\xfcr offen', 'windows-1252', 'Tür offen'],
+  ['9 \xb0C\0', 'windows-1252', '9 °C'],
+  ['\x84Halle 2\x93 kostet 5 \x80', 'windows-1252', '„Halle 2“ kostet 5 €'],
+  ['\xcf\xee\xe6\xe0\xf0', 'windows-1251', 'Пожар'],
+  ['\xf0\xde\xf1\x41\xe9\xc4', 'windows-1252', 'f0:de:f1:41:e9:c4'],
+])('the octet string %j is read in the encoding %s', (bytes, encoding, shown) => {
+  const varbinds = [{ oid: maker, tag: tags.octets, content: Buffer.from(bytes, 'latin1') }]
+  const alarm = alarmOfTrap({ oid: maker, varbinds } as Notification, new Decoder(encoding))
+  expect([alarm.fields?.[maker], alarm.isUnreadable]).toEqual([shown, undefined])
 })
 
 const lowBattery: Variables = [[`${ups}.1.6.2.1.2.4`, encodeOid(`${ups}.1.6.3.3`)]]

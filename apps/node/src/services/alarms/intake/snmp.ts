@@ -1,9 +1,11 @@
 import { createHash } from 'node:crypto'
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
+import { msg } from '@holdfast/api/contract/node-text'
 import { heldSharedAddress } from '../../../platform/addresses.ts'
+import { Decoder } from '../../../platform/decoder.ts'
 import { lru } from '../../../platform/lru.ts'
 import { bindUdp } from './bind-udp.ts'
-import { deviceBoundary, type Protocol, type ProtocolOptions } from './protocol.ts'
+import { deviceBoundary, type Protocol, type ProtocolOptions, takeUnreadable } from './protocol.ts'
 import { type Element, MalformedSnmp } from './snmp-ber.ts'
 import { openMessage } from './snmp-message.ts'
 import { isNotification, pduTags, readNotification, requestIdOf, responseTo } from './snmp-pdu.ts'
@@ -15,6 +17,9 @@ const remembered = { informs: 1000, ms: 120_000 } as const
 /** 10 minutes. A fault during start-up can have the same uptime after each boot. */
 const minStampTicks = 60_000
 
+const malformedNote = msg`The message is not valid SNMP, so its content is unknown. Check the equipment.`
+
+type Sink = Pick<ProtocolOptions['intake'], 'take' | 'drop' | 'snmpUserAt' | 'traitsAt'>
 type Sender = Pick<RemoteInfo, 'address' | 'port'>
 
 /** Traps and informs of SNMP versions 1, 2c and 3. The community is ignored. */
@@ -58,13 +63,13 @@ export const takeSnmp: Protocol = async ({ port, host, intake, logger, sharedAdd
 }
 
 export class SnmpReceiver {
-  readonly #intake: Pick<ProtocolOptions['intake'], 'take' | 'drop' | 'snmpUserAt'>
+  readonly #intake: Sink
   /** By sender and request id. */
   readonly #informs = lru<string, { digest: string; atMs: number; stored: Promise<boolean> }>(
     remembered.informs,
   )
 
-  constructor(intake: Pick<ProtocolOptions['intake'], 'take' | 'drop' | 'snmpUserAt'>) {
+  constructor(intake: Sink) {
     this.#intake = intake
   }
 
@@ -76,12 +81,19 @@ export class SnmpReceiver {
       if (opened.kind === 'unauthenticated') this.#intake.drop(address, 'unauthenticated', opened.detail)
       if (opened.kind !== 'pdu') return opened.reply
       const { pdu, wrap } = opened
-      if (!isNotification(pdu)) throw new MalformedSnmp('it is neither a trap nor an inform')
+      if (!isNotification(pdu)) {
+        this.#intake.drop(address, 'malformed', 'invalid SNMP message: it is neither a trap nor an inform')
+        return null
+      }
       if (pdu.tag === pduTags.inform) return (await this.#storeOnce(pdu, from)) ? wrap(responseTo(pdu)) : null
       await this.#store(pdu, address)
     } catch (error) {
       if (!(error instanceof MalformedSnmp)) throw error
-      this.#intake.drop(address, 'malformed', `invalid SNMP message: ${error.message}`)
+      // The bytes are not shown, because they include the community.
+      await takeUnreadable(this.#intake, address, { text: '(SNMP message)', note: malformedNote }, [
+        'malformed',
+        `invalid SNMP message: ${error.message}`,
+      ])
     }
     return null
   }
@@ -89,7 +101,7 @@ export class SnmpReceiver {
   #store(pdu: Element, address: string): Promise<boolean> {
     const trap = readNotification(pdu)
     const stamp = (trap.uptime ?? 0) >= minStampTicks ? String(trap.uptime) : undefined
-    const alarm = { ...alarmOfTrap(trap), stamp }
+    const alarm = { ...alarmOfTrap(trap, new Decoder(this.#intake.traitsAt(address).encoding)), stamp }
     return this.#intake.take(
       pdu.tag === pduTags.inform ? { ...alarm, awaitsConfirmation: true } : alarm,
       address,

@@ -2,7 +2,6 @@ import { PassThrough } from 'node:stream'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { ErrorBoundary } from '../../../platform/error-boundary.ts'
 import type { Alarm } from './alarm.ts'
-import { decodeLegacyText } from './legacy-text.ts'
 import { frameReceiver, readFrames } from './syslog.ts'
 
 function connection() {
@@ -15,6 +14,8 @@ function connection() {
     take: async ({ fields, envelopeLength, level, ...alarm }: Alarm) =>
       (alarm.severity === 'low' ? notices.push(fields) : alarms.push(alarm)) > 0,
     drop: (address: string, reason: string) => void drops.push(`${address} ${reason}`),
+    traitsAt: () => ({ rings: false, encoding: 'windows-1252' }),
+    heardName() {},
   }
   readFrames(
     socket,
@@ -27,11 +28,6 @@ function connection() {
   }
   return { socket, send, alarms, notices, drops }
 }
-
-test('text is UTF-8 where it is valid, and otherwise Windows-1252', () => {
-  const legacy = Buffer.from('K\xfchlraum 9 \xb0C \x80 Caf\xe9', 'latin1')
-  expect(decodeLegacyText(Buffer.concat([Buffer.from('büro: '), legacy]))).toBe('büro: Kühlraum 9 °C € Café')
-})
 
 test('alarms name their device, notices are marked, and an empty line is reported as dropped', () => {
   const { send, alarms, notices, drops } = connection()
