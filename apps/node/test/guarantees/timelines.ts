@@ -181,7 +181,12 @@ export function compareTimelines(
   const deviceOf = (person: string, pager: boolean) => `${person}'s ${pager ? 'pager' : 'browser'}`
   const byDevice = <T extends { person: string; device: string }>(all: T[]) =>
     Map.groupBy(all, (each) => deviceOf(each.person, isPager(each)))
-  const displays = byDevice(ledger.all('shown').filter(({ text }) => !updateTitle.test(text)))
+  const displays = byDevice(
+    ledger
+      .all('shown')
+      .filter(({ text }) => !text.includes('You are on duty as'))
+      .filter(({ text }) => !updateTitle.test(text)),
+  )
   const rings = Map.groupBy(ledger.all('recorded'), (each) => deviceOf(each.person, each.isPager))
   const comparison = new Comparison(ledger, tolerances)
   for (const [device, changes] of byDevice(ledger.all('device')))
