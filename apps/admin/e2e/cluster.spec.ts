@@ -1,8 +1,9 @@
 /** A facility grows from one node to three in the browser, loses two of them, and goes on with the one that is left. */
 import type { Page } from '@playwright/test'
-import { addPerson, signIn } from './calls.ts'
+import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { clusterAddress, facility, nodeName, owner, startNode, type TestNode } from './node.ts'
+import { addChannel, chooseAlarm, message, openChannel } from './talk.ts'
 import { makeVendor } from './vendor.ts'
 
 /** Hang guards: a node starts, joins and restores within seconds. */
@@ -71,6 +72,15 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
   await using second = await startNode({ inCluster: true, isSetUp: false, machineRoot })
   await using third = await startNode({ inCluster: true, isSetUp: false, machineRoot })
   const member = await addPerson(first)
+  const ward = await addChannel(first, { members: [member.id] })
+  const supervisors = await addChannel(first, { members: [] })
+  await asOwner(first, (call) =>
+    call('alarmPolicy.set', {
+      channel: ward.id,
+      templates: [{ name: 'Arrest', text: 'Cardiac arrest', ack: { withinMs: 10_000, from: 'any' } }],
+      steps: [{ channels: [supervisors.id] }],
+    }),
+  )
   await signIn(context, first)
 
   await test.step('a single node says what a cluster gives, and becomes one', async () => {
@@ -220,6 +230,29 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
     await expectAccessible(page)
   })
 
+  await test.step('a person raises alarms without a quorum, and an unanswered one escalates', async () => {
+    const bar = (text: string) => page.getByRole('alert').filter({ hasText: text })
+    await openChannel(page, first, ward)
+    const composer = page.getByRole('textbox', { name: `Message ${ward.name}` })
+    await composer.fill('This must wait')
+    await composer.press('Enter')
+    await chooseAlarm(page, 'Important', 'Urgent')
+    await composer.fill('Call me about bed 4')
+    await composer.press('Enter')
+    await expect(bar('Your message is ringing, but is not yet stored')).toBeVisible()
+    await page.reload()
+    await page.getByRole('button', { name: 'Raise alarm' }).click()
+    await page.getByRole('button', { name: `Arrest #${ward.name}` }).click()
+    await page.getByRole('dialog').getByRole('button', { name: 'Raise alarm' }).click()
+    await expect(bar('2 of your messages are ringing')).toBeVisible()
+    await expect(page.getByText('Ringing, but not yet stored')).toHaveCount(2)
+    await expectAccessible(page)
+    await expect(bar('1 alarm not yet stored')).toContainText(/Cardiac arrest.*escalation step 1/s, {
+      timeout: growTimeoutMs,
+    })
+    await page.goto(first.url)
+  })
+
   await test.step('the survivors are compared, and one goes on alone once its name is typed', async () => {
     await page.getByRole('link', { name: 'View nodes' }).click()
     await page.getByRole('button', { name: 'Recover from loss of quorum…' }).click()
@@ -243,6 +276,15 @@ test('one node becomes three, and goes on alone after two are lost', async ({ pa
     await expect(page.getByText(/^Read-only:/)).toBeHidden()
     await page.goto(`${first.url}/audit`)
     await expect(page.getByText('Cluster recovered from one node').first()).toBeVisible()
+  })
+
+  await test.step('the alarms and the escalation are stored once', async () => {
+    await openChannel(page, first, ward)
+    for (const text of ['This must wait', 'Call me about bed 4', 'Cardiac arrest'])
+      await expect(message(page, text)).toHaveCount(1)
+    await openChannel(page, first, supervisors)
+    await expect(message(page, 'escalation step 1')).toHaveCount(1)
+    await expect(page.getByText('not yet stored')).toHaveCount(0)
   })
 
   await test.step('who may not see the cluster is not shown it', async () => {
