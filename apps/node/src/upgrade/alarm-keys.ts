@@ -45,6 +45,18 @@ export function formerKeysInUse(
   return isInUse ? { key, alarmKey: named } : undefined
 }
 
+/**
+ * The names that a device may have in a stored key. 0.5.0 took no plain word for a host name in RFC 3164 syslog.
+ * @param current its name in today's keys
+ */
+export const formerDevices = (
+  protocol: string,
+  address: string,
+  host: string,
+  current: string | undefined,
+): (string | undefined)[] =>
+  protocol === 'syslog' && /^[A-Za-z_]+$/.test(host) ? [current, address] : [current]
+
 /** @param key the one in the MQTT message's payload */
 export const formerNameOfMessage = (topic: string, key: string | undefined): FormerName => ({
   name: key ?? topic,

@@ -4,6 +4,7 @@ import { lostSignalCases } from './table/lost-signal-cases.ts'
 import { outageRingCases } from './table/outage-ring-cases.ts'
 import { ownerCases } from './table/owner-cases.ts'
 import { playTable } from './table/play-table.ts'
+import { presetCases } from './table/preset-cases.ts'
 import { protocolCases } from './table/protocol-cases.ts'
 import { repeatCases } from './table/repeat-cases.ts'
 import { staffCases } from './table/staff-cases.ts'
@@ -27,6 +28,7 @@ test('the alarm table has no missed and no needless ring', { timeout }, async ()
     ...lostSignalCases,
     ...outageRingCases,
     ...ownerCases,
+    ...presetCases,
     ...wordingCases,
   ].filter(({ id }) => selected.test(id))
   const { mustRing, mustBeQuiet, missed, needless, errors } = await playTable(cases)

@@ -141,7 +141,7 @@ test('Network UPS Tools reports lost communication and a whole power cut', async
   await addDevice(source, address, power)
   const ack = { withinMs: 600_000, from: 'any' } as const
   await api.tokens.setAlarmRule.mutate({ program: source, alarmRule: { ack, keepsPriority: true } })
-  await api.equipment.setRules.mutate({ source, presets: ['nut'] })
+  await api.equipment.setRules.mutate({ source, presets: ['nut'], isLog: true })
   const alarms = async () => (await api.alarms.list.query({ channel: power, state: 'all' })).alarms
   /** Waits until these are all alarms that are not over, as `STATE PRIORITY HOST FAULT`. */
   const active = (...expected: string[]) =>

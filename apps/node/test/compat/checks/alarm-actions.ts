@@ -29,7 +29,7 @@ export async function checkAlarmActions(facility: OpenedFixture): Promise<void> 
 }
 
 export async function checkSourceRules(facility: OpenedFixture): Promise<void> {
-  for (const text of ['Mains A restored', 'Mains B restored', 'Weekly self-test', 'Mains C failed'])
+  for (const text of ['Mains A restored', 'Mains B restored', 'Self-test 12', 'Mains C failed'])
     await facility.node.post(`/hooks/power/${facility.manifest.sourceToken}`, { text })
   await expect
     .poll(() => facility.alarms('power'))
@@ -38,5 +38,5 @@ export async function checkSourceRules(facility: OpenedFixture): Promise<void> {
       { text: 'Mains B failed', state: 'cleared' },
       { text: 'Mains C failed', state: 'ringing' },
     ])
-  expect((await facility.messages('power')).filter(({ body }) => body.includes('self-test'))).toEqual([])
+  expect((await facility.messages('power')).filter(({ body }) => /self-test/i.test(body))).toEqual([])
 }

@@ -59,7 +59,7 @@ export function casesOf(f: Pick<Facility, 'id'>, { alarmSeq: seq, file, device }
       calendar: [{ role: `duty-${deviceChannel}`, days: 2 }],
     },
     edges: { former: none },
-    equipment: { rules: [{ source: programs.device }] },
+    equipment: { rules: [{ source: programs.device }], wordings: [{ source: programs.device }] },
     factors: { mine: none },
     files: { list: [{ channel }] },
     grants: { list: none },

@@ -34,6 +34,11 @@ export const operations: Operations = {
     owner(s).profiles.update.mutate({ status: { emoji: '📻', text: s.f.newMarker(), until: null } }),
   setOfflineAlert: (s) =>
     owner(s).devices.setOfflineAlert.mutate({ id: s.device, minutes: s.f.random.between(60, 600) }),
+  confirmWording: (s) =>
+    owner(s).equipment.setRules.mutate({
+      source: programs.device,
+      confirm: [{ position: 1, text: 'No secret' }],
+    }),
   setRules: (s) => owner(s).equipment.setRules.mutate({ source: programs.device, keysSpanTopics: true }),
   setNetworks: (s) =>
     owner(s).tokens.setNetworks.mutate({

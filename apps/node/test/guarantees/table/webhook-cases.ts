@@ -1,7 +1,6 @@
 /** Webhooks, monitors and programs. */
 import { acknowledge, type Case, endSilence, pause, quiet, ring, silence, wait, withField } from './case.ts'
 import { hook, type Input, post } from './inputs.ts'
-import { presetCases } from './preset-cases.ts'
 
 interface Alert {
   status: 'firing' | 'resolved'
@@ -82,7 +81,6 @@ const checkmk = (color: string, host: string, state: string) =>
 const ack = { withinMs: 30_000, from: 'any' }
 
 export const webhookCases: Case[] = [
-  ...presetCases,
   ...unknownJson.map(
     ([id, body, ...shows]): Case => ({
       ...{ id, title: `unknown JSON is no recovery: ${shows[0]}` },

@@ -9,7 +9,7 @@ import * as z from 'zod'
 import { newId } from '../../../platform/random.ts'
 import { digestOf } from '../../../state/alarms/alarm-message.ts'
 import type { PersonRecord } from '../../../state/directory.ts'
-import { type FormerName, formerKeys } from '../../../upgrade/alarm-keys.ts'
+import { type FormerName, formerDevices, formerKeys } from '../../../upgrade/alarm-keys.ts'
 import type { Decision } from '../rules/decide.ts'
 import type { Report } from '../rules/report.ts'
 import { shortName } from './alarm-text.ts'
@@ -90,8 +90,8 @@ const termsSchema = z.object({
   rule: matchedRule.optional(),
   /** Only of a device: its hashed keys, which an active alarm may have. */
   former: keysSchema.optional(),
-  /** Its keys with the envelope and timestamp in their name, which an active alarm may have. */
-  whole: keysSchema.optional(),
+  /** Its other readable keys, which an active alarm may have. */
+  spellings: z.array(keysSchema).optional(),
 })
 export type Terms = z.infer<typeof termsSchema>
 
@@ -210,6 +210,9 @@ export function spooledOf(
     device: request ? undefined : [...new Set([address, ownName || address])].join(' '),
   }
   const { key, alarmKey } = faultKeys({ ...place, name, topic: scope ?? place.topic })
+  const spellings = formerDevices(protocol, address, device, place.device)
+    .map((each) => faultKeys({ ...place, device: each, name: whole ?? name }))
+    .filter((each) => each.alarmKey !== alarmKey)
   const isEvent = name === undefined && decision.fault.ringAgainMs === undefined
   const isClear = action === 'clear' || decision.endsGroup === true
   // An all-clear without a name would end every event of its device, unless a topic limits it.
@@ -246,7 +249,7 @@ export function spooledOf(
         content,
       },
       ...(!request && { former: formerKeys([protocol, address, ownName], text, formerName) }),
-      ...(whole && { whole: faultKeys({ ...place, name: whole }) }),
+      ...(spellings.length > 0 && { spellings }),
     },
   }
 }

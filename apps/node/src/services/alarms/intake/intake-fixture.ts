@@ -53,6 +53,8 @@ export class TestFacility {
   stall: Promise<void> | null = null
   /** Someone has acknowledged the alarms of the log's first messages, up to this many. */
   taken = 0
+  /** Staff have confirmed every wording. */
+  confirmsAll = false
   source: SourceSettings = { rules: [], presets: [], keysSpanTopics: false }
   readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-intake-'))
   rule: DeviceRule | null = null
@@ -188,7 +190,7 @@ export class TestFacility {
       ...{ clock, logger, db, metrics, uploads, messages: { post } },
       budgets: new Budgets({ clock, logger, factorOf: () => 1 }),
       directory: {
-        wordings: { has: () => false },
+        wordings: { has: () => this.confirmsAll },
         ...{ sessions, nodes: this.nodes, people: new Map([['p_1', this.program]]) },
         programs: () => [this.program],
         channelsOf: () => this.channels,

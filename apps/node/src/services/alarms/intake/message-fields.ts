@@ -80,12 +80,12 @@ function followsGap(context: FieldContext, alarm: SpooledAlarm, channel: Channel
 
 /** The keys differ from the alarm's own while an active alarm has a key of an earlier release. */
 function withKeysInUse<T extends SpooledAlarm>(context: FieldContext, alarm: T, channel: Channel): T {
-  const { former, whole, alarmKey } = alarm.terms
-  if ((former ?? whole) === undefined || alarmKey === undefined) return alarm
+  const { former, spellings = [], alarmKey } = alarm.terms
+  if ((former ?? spellings[0]) === undefined || alarmKey === undefined) return alarm
   const origin = originOf(context, alarm, channel)
   const inUse = (keys: FormerKeys | undefined) =>
     keys && formerKeysInUse(context.liveAlarms.overlay, origin, keys, alarm.kind === 'all-clear')
-  const keys = inUse(whole) ?? inUse(former)
+  const keys = [...spellings, former].map(inUse).find(Boolean)
   return keys ? { ...alarm, key: keys.key, terms: { ...alarm.terms, alarmKey: keys.alarmKey } } : alarm
 }
 

@@ -188,6 +188,19 @@ test('rules ring and clear below warning, and every input is logged', async () =
   )
 })
 
+test.for([
+  ['nas-1 plc', `nas-1 plc: pump 3\n${address} nas-1`],
+  ['panel plc', `panel plc: pump 3\n${address}`],
+])('an alarm of %s whose stored key has the envelope is still cleared', async ([envelope, alarmKey]) => {
+  const facility = new TestFacility()
+  facility.source.rules = [{ when: { contains: ['running'] }, do: 'clear', key: '{before}' }]
+  facility.confirmsAll = true
+  const stored = { channel: 'pumps', text: `${envelope}: Pump 3 tripped`, alarmKey }
+  facility.log.push({ ...stored, id: 'm0', key: 2 ** 32 + 1, at: 0, aheadMs: 0 })
+  await syslog(facility.start(), `<29>Jan  2 19:10:00 ${envelope}: Pump 3 running`)
+  expect(facility.log.at(-1)).toMatchObject({ alarmKey, allClear: true })
+})
+
 test('a late all-clear does not close a newer fault that another node has stored', async () => {
   const { facility } = withRule()
   const [first, second] = [facility.start({ no: 1 }), facility.start({ no: 2 })]

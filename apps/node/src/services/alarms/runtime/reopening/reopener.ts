@@ -100,6 +100,8 @@ export class Reopener {
     const ending = roster
       .silences(id)
       .filter(({ until }) => until <= now + lookaheadMs && until > now - endedSilenceMs)
+    // An alarm without a stored state is found only by the time at which it was taken.
+    for (const { at, until } of ending) yield* this.#rows.takenBetween(no, at, until)
     for (const [source, silences] of Map.groupBy(ending, ({ source }) => source)) {
       const senderNo = directory.people.get(source ?? '')?.no ?? null
       yield* this.#taken.takenBefore(no, senderNo, Math.max(...silences.map(({ until }) => until)))
