@@ -74,6 +74,7 @@ const machines = ['vm.test.ts', 'release.test.ts']
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const ranks = [
+      /alarm-table\.test/,
       /cluster\S*\.integration/,
       /\/test\/(lab|chaos|integration\/(edge|backup|copies|relay|topology))\S*\.integration/,
       /(replay|oci-contents|site-updates)\.integration/,

@@ -17,7 +17,7 @@ import { injectStalls } from './stalls.ts'
 /** Tests with real nodes wait for elections, leases and timers about half of the time. */
 const slotsPerCore = 2
 /** The checks and the longest files start first, and the short unit tests fill the end. */
-const order = [/^\w+$|run-drill\.ts$/, /\.integration\.test\.ts$/, /\.spec\.ts$/, /./]
+const order = [/^\w+$|run-drill\.ts$|alarm-table\.test\.ts$/, /\.integration\.test\.ts$/, /\.spec\.ts$/, /./]
 const listedFiles = 10
 /** A file that takes less gets no line of progress. */
 const reportedMs = 2000

@@ -11,6 +11,7 @@ const otherTexts = new Set([
   ...['Add to Home screen', 'Add to Home Screen', 'Log On To', 'Execute HTTP Action', 'Import Appliance'],
   ...['Adapter 1', 'Bridged Adapter', 'Deploy OVF Template', 'Trusted Platform Module', 'Network Adapter'],
   ...['Bridged', 'External', 'Microsoft UEFI Certificate Authority', 'Use Host I/O Cache'],
+  ...['Connection protocol', 'WebSockets'],
   // Emphasis
   ...['Total', 'Loss of quorum', 'Import from Rocket.Chat is untested', 'Bridges, sensors, imports'],
 ])

@@ -18,7 +18,8 @@ const syslog =
         resolve(report)
         return true
       }
-      frameReceiver({ take, drop: reject }, '10.0.0.5')({ bytes: Buffer.from(line), isTruncated: false })
+      const intake = { take, drop: reject, traitsAt: () => ({ rings: true }), heardName() {} }
+      frameReceiver(intake, '10.0.0.5')({ bytes: Buffer.from(line), isTruncated: false })
     })
 
 const mail =

@@ -64,7 +64,7 @@ const fallbackTexts: Record<FallbackReason, string> = {
   'handed-back': t`Nobody else is on duty`,
   mention: t`The alarm mentions a group or the channel`,
   unreachable: t`Nobody on duty is reachable`,
-  'not-received': t`No device of the people on duty has confirmed the alarm`,
+  'not-received': t`No device of the people on duty has received the alarm`,
   overdue: t`The deadline has passed`,
   escalated: t`The alarm was escalated early`,
   help: t`Someone needs help`,

@@ -10,7 +10,7 @@ import {
 import { Command } from 'commander'
 import { characters, integer, oneOf } from '../arguments.ts'
 import { CommandError } from '../errors.ts'
-import { count, excerpt, print, printRows } from '../output.ts'
+import { count, excerpt, print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
 import { excerptLength } from './inputs.ts'
 import { outcomeText, ruleName } from './rule-text.ts'
@@ -87,7 +87,8 @@ async function remove(name: string, number: number, flags: RemoteFlags): Promise
   await changeSource(remote.api, name, ({ examples = [] }) => ({
     examples: examples.filter((each) => each.text !== text || each.severity !== severity),
   }))
-  if (!flags.json) print(`Removed the example "${excerpt(text, excerptLength)}".`)
+  if (flags.json) printJson({ number, text, severity: severity ?? 'normal' })
+  else print(`Removed the example "${excerpt(text, excerptLength)}".`)
 }
 
 /** @param examples default: the kept ones, which are numbered */

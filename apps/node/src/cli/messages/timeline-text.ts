@@ -27,7 +27,7 @@ const fallbackTexts: Record<FallbackReason, string> = {
   'handed-back': 'it was handed back, and nobody else is on duty',
   mention: 'the alarm mentions a group or the channel',
   unreachable: 'nobody on duty is reachable',
-  'not-received': 'no device of the people on duty has confirmed the alarm',
+  'not-received': 'no device of the people on duty has received the alarm',
   overdue: 'the deadline has passed',
   escalated: 'the alarm was escalated early',
   help: 'someone needs help',

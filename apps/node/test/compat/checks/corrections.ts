@@ -35,15 +35,22 @@ const correctedChannel = (channel: ChannelDetail): ChannelDetail => ({
   ),
 })
 
-/** In 0.4.0 a muted channel silenced an alarm. An alarm rings through it, so no recipient is silenced. */
-function withoutSilenced(result: unknown): unknown {
+/**
+ * In 0.4.0 a muted channel silenced an alarm. An alarm rings through it, so no recipient is silenced.
+ * 0.5.0 reported receipts for a person whom a leader had only marked as safe.
+ */
+function correctedReceipts(result: unknown): unknown {
   const { alarm, recipients } = result as { alarm: AlarmView; recipients: AlarmRecipient[] }
-  return { alarm, recipients: recipients.map(({ silenced, ...rest }) => rest) }
+  const unproved = { read: false, received: false }
+  return {
+    alarm,
+    recipients: recipients.map(({ silenced, ...rest }) => ({ ...rest, ...(rest.seenSafeBy && unproved) })),
+  }
 }
 
 export function corrected(version: string, procedure: string, result: unknown): unknown {
   if (semver.gte(version, '0.4.0'))
-    return procedure === 'alarms.recipients' ? withoutSilenced(result) : result
+    return procedure === 'alarms.recipients' ? correctedReceipts(result) : result
   // A webhook's path and query can hold credentials.
   if (procedure === 'tokens.list')
     return (result as ProgramView[]).map((each) => ({

@@ -137,6 +137,8 @@ const escalationCases: Case[] = [
   {
     ...{ id: 'quorum_esc_stored', title: 'a stored alarm escalates in the outage', ...escalating },
     steps: [
+      // The outage starts when the slowest case is ready, and the deadline must not pass before that.
+      pause(34),
       ...[ring('a', oxygen, 'Oxygen', { forS: 2 }), outageStarts({ may: 'ac' })],
       ...[
         ring('c', wait, ['Oxygen', 'escalation step 1'], { forS: 25, may: 'a' }),

@@ -105,7 +105,7 @@ export const webhookCases: Case[] = [
     ...{ id: 'keyed_return', title: 'the same event in the next shift', members: 'ab', holder: 'a' },
     steps: [
       ...[ring('a', hook('Person in freezer', 'ack=10m&key=f'), 'Person in freezer'), acknowledge()],
-      quiet({ t: 'takeDuty', by: 'b' }, { forS: 60 }),
+      ring('b', { t: 'takeDuty', by: 'b' }, 'taken and still active', { forS: 60 }),
       ...[ring('b', hook('Person in freezer', 'ack=10m&key=f'), 'Person in freezer'), acknowledge('b')],
       ...[
         ring('b', hook('Bell rung'), 'Bell rung'),

@@ -109,7 +109,7 @@ export function ReviewPage() {
     <>
       <PageHeader
         title={t`Review wordings`}
-        description={t`These texts of the last ${{ days: sourceRuleLimits.reviewDays }} days match a rule that quiets, but contain words that the rule does not account for. Confirm those that need no alarm. Leave the real alarms, so that they keep ringing.`}
+        description={t`These texts of the last ${{ days: sourceRuleLimits.reviewDays }} days match a rule that quiets, but contain words that the rule does not account for. Confirm those that need no alarm. Leave the real alarms unconfirmed, so that they keep ringing.`}
         help={sourceRulesHelp}
         actions={<Link href={paths.equipment()}>{t`All sources`}</Link>}
       />

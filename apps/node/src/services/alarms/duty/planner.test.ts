@@ -40,7 +40,7 @@ async function planning() {
     if (outcome.refused) throw new Error(JSON.stringify(outcome))
   }
   const roster = new Roster({ directory, db: machine.db, clock, remoteCore: null })
-  const presence = { reachOf: () => 'chat' }
+  const presence = { unreachableReason: () => null }
   const service = new DutyService({ directory, roster, clock, presence, proposer: { propose } })
   const as = (n) => {
     const { id, name, role } = directory.people.get(idOf('p', n))

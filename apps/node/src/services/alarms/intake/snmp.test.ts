@@ -124,6 +124,7 @@ test.each<[string, Buffer]>([
   ])
   expect(await alarmOf(trap)).toEqual({
     text: `Trap ${maker}.0.1: Rack 2, ${maker}.2 = ${shown}`,
+    envelopeLength: `Trap ${maker}.0.1: `.length,
     priority: 'normal',
   })
 })

@@ -55,7 +55,7 @@ export function faultsText(faults: readonly OpenFault[]): NodeText {
     )
   const heading =
     faults.length > lines.length
-      ? msg`${faults.length} faults are taken and still active. The page Alarms lists them all. These come first:`
+      ? msg`${faults.length} faults are taken and still active. The Alarms page lists them all. These are the first:`
       : msg`These faults are taken and still active:`
   return joinTexts([heading, ...lines], '\n• ')
 }
