@@ -192,6 +192,26 @@ test('an owner connects a webhook, and teaches it a rule from one of its inputs'
     await expect(inputs.filter({ hasText: 'pump 2' })).toContainText('IgnoredRule 1')
   })
 
+  await test.step('the proposed rules for a fault and its all-clear become a pair', async () => {
+    await post('Pump 11 tripped')
+    await post('Pump 11 running')
+    await page.goto(`${node.url}/equipment`)
+    await page.getByRole('link', { name: 'Cold store' }).click()
+    await inputs.filter({ hasText: 'tripped' }).getByRole('button', { name: 'Create rule' }).click()
+    await press('Save rule')
+    await expect(rules).toContainText('Pump 11 tripped')
+    await inputs.filter({ hasText: 'running' }).getByRole('button', { name: 'Create rule' }).click()
+    await dialog.getByRole('radio', { name: 'Clear' }).check()
+    await press('Save rule')
+    await expect(dialog).toContainText('Choose the fault that this all-clear ends')
+    await dialog.getByLabel('Fault that it ends').selectOption('1. Pump 11 tripped')
+    await expect(preview.getByRole('listitem').filter({ hasText: 'running' }).first()).toContainText(
+      'Fault: Pump 11 tripped',
+    )
+    await press('Save rule')
+    await expect(rules.getByRole('listitem').filter({ hasText: 'Pump 11 tripped' })).toHaveCount(2)
+  })
+
   await rules.getByRole('button', { name: 'Actions' }).click()
   await page.getByRole('menuitem', { name: 'Remove…' }).click()
   await expect(preview).toContainText('1 example changes its result.6 inputs change their outcomes.')

@@ -26,6 +26,8 @@ import {
   conditionValues,
   formOf,
   hasKey,
+  lacksKey,
+  pairKeyOf,
   type RuleExample,
   type RuleForm,
   ruleSchema,
@@ -81,6 +83,11 @@ export function RuleDialog({ program: { channels }, view, target, onClose }: Rul
           'conflict',
           t`Someone else has changed or removed this rule. Cancel, and open it again.`,
         )
+      if (lacksKey(checked.rule.do, checked.rule.key, example))
+        throw new HoldfastError(
+          'bad-request',
+          t`Choose the fault that this all-clear ends, or enter its alarm key. If no rule rings for that fault yet, create that rule first, or choose “Only post”.`,
+        )
       await saveRules(view, changeOf(view, index, checked, example))
       onClose()
       return undefined
@@ -97,6 +104,15 @@ export function RuleDialog({ program: { channels }, view, target, onClose }: Rul
       setValue('maxSeverity', proposedSeverity)
     previousSeverity.current = proposedSeverity
   }, [proposedSeverity, getValues, setValue])
+
+  const ended = view.rules[current.ends - 1]
+  const pairKey = ended && current.action === 'clear' ? pairKeyOf(ended) : undefined
+  useEffect(() => {
+    if (pairKey !== undefined) setValue('key', pairKey)
+  }, [pairKey, setValue])
+  const faultOptions = view.rules.flatMap((rule, at) =>
+    rule.do === 'ring' ? { value: at + 1, label: `${formatNumber(at + 1)}. ${pairKeyOf(rule)}` } : [],
+  )
 
   const draft = ruleSchema.safeParse(current).data
   const change = draft ? changeOf(view, index, draft, example) : null
@@ -162,6 +178,14 @@ export function RuleDialog({ program: { channels }, view, target, onClose }: Rul
               <SelectField field={form.field('channel')} label={t`Channel`} options={channelOptions} />
             )}
           </div>
+          {lacksKey(current.action, undefined, example) && faultOptions.length > 0 && (
+            <SelectField
+              field={form.field('ends')}
+              label={t`Fault that it ends`}
+              help={t`This rule and the rule that rings get the same alarm key.`}
+              options={[{ value: 0, label: t`Choose a rule that rings` }, ...faultOptions]}
+            />
+          )}
           {hasKey(current.action) && (
             <KeyField field={form.field('key')} action={current.action} view={view} example={example} />
           )}

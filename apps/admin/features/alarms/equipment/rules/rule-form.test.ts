@@ -1,6 +1,6 @@
 import type { SourceRule } from '@holdfast/api/contract/source-rules'
 import { expect, test } from 'vitest'
-import { changeOf, formOf, ruleSchema, withRule } from './rule-form.ts'
+import { changeOf, formOf, pairKeyOf, ruleSchema, withRule } from './rule-form.ts'
 import { ruleDetails, ruleSentence } from './rule-text.ts'
 
 const channel = 'c_00000000000000000000'
@@ -64,9 +64,16 @@ test('a rule from an input keeps its text as an example, and confirms the wordin
   const when = { contains: ['passed'] }
   const confirm = [{ position: 1, text: input.body }]
   expect(saved({ when, do: 'ignore' })).toEqual({ confirm, examples })
-  expect(saved({ when, do: 'ring', readings: true }, { examples })).toEqual({ confirm })
+  expect(saved({ when, do: 'ring', readings: true }, { examples })).toEqual({})
   expect(saved({ when, do: 'ring' })).toEqual({ examples })
   expect(saved({ when: { fields: [{ name: 'trap', values: ['x'] }] }, do: 'post' })).toEqual({})
+})
+
+test('an all-clear gives its key to the rule whose fault it ends', () => {
+  const rules: SourceRule[] = [{ when: { contains: ['Pump 11 tripped'] }, do: 'ring' }]
+  const rule: SourceRule = { when: { contains: ['Pump 11 running'] }, do: 'clear', key: pairKeyOf(rules[0]) }
+  const changed = changeOf({ rules }, null, { rule, position: 1, ends: 1 }, null).rules
+  expect(changed?.map(({ key }) => key)).toEqual(['Pump 11 tripped', 'Pump 11 tripped'])
 })
 
 test('a rule is added or moved to its position', () => {

@@ -19,7 +19,7 @@ import type { RulesChange } from '../source/source.ts'
 import { ackFields, ackOf, ackValues } from './ack-form.ts'
 
 /** The input or example from which a rule is made. */
-export type RuleExample = Pick<InputView, 'text' | 'body' | 'severity' | 'fields' | 'key'>
+export type RuleExample = Pick<InputView, 'text' | 'body' | 'fileNames' | 'severity' | 'fields' | 'key'>
 
 export interface FieldCondition {
   name: string
@@ -35,6 +35,8 @@ const fields = ackFields.extend({
   minSeverity: z.custom<Severity>(),
   maxSeverity: z.custom<Severity>(),
   key: z.string(),
+  /** The position of the rule whose fault a new all-clear ends; 0: none is chosen. */
+  ends: z.number(),
   /** Empty: the rule chooses none. */
   channel: z.string(),
   /** Empty: the sender's. */
@@ -63,6 +65,7 @@ export const formOf = ({ when, ack, ...rule }: SourceRule, position: number): Ru
   ...ackValues(ack),
   channel: rule.channel ?? '',
   key: rule.key ?? '',
+  ends: 0,
   priority: rule.priority ?? '',
   delay: rule.delayMs === undefined ? '' : formatDeadline(rule.delayMs),
   repeats: rule.repeats === true,
@@ -122,7 +125,13 @@ function issueOf({ path, message }: z.core.$ZodIssue): { path: string[]; message
   return { path: [path[0] === 'ack' ? 'deadline' : 'action'], message }
 }
 
-export const ruleSchema = fields.transform((form, context): { rule: SourceRule; position: number } => {
+interface Draft {
+  rule: SourceRule
+  position: number
+  ends?: number
+}
+
+export const ruleSchema = fields.transform((form, context): Draft => {
   const { action, minSeverity, maxSeverity, channel, position } = form
   if (severities.indexOf(minSeverity) > severities.indexOf(maxSeverity))
     context.addIssue({
@@ -146,14 +155,21 @@ export const ruleSchema = fields.transform((form, context): { rule: SourceRule; 
     ...(action === 'ring' && ringOptionsOf(form, context)),
   })
   for (const issue of result.error?.issues ?? []) context.addIssue({ code: 'custom', ...issueOf(issue) })
-  return result.success ? { rule: result.data, position } : z.NEVER
+  return result.success
+    ? { rule: result.data, position, ...(action === 'clear' && form.ends > 0 && { ends: form.ends }) }
+    : z.NEVER
 })
 
 /** Only a rule that rings or clears names a fault. */
 export const hasKey = (action: RuleAction): boolean => action === 'ring' || action === 'clear'
 
-/** Whether the rule can keep an input from ringing. */
-export const quiets = (rule: SourceRule): boolean => rule.do !== 'ring' || rule.readings === true
+/** The key for a rule that rings and the rule that clears it. */
+export const pairKeyOf = ({ key, when }: SourceRule): string =>
+  key ?? (when.contains?.[0] ?? when.fields?.[0]?.values[0] ?? 'fault').replaceAll(/[{}]/g, '')
+
+/** Without a key of the rule or the sender, an all-clear ends nothing, or in MQTT every event of its topic. */
+export const lacksKey = (action: RuleAction, key: string | undefined, example: RuleExample | null): boolean =>
+  action === 'clear' && !key && example !== null && !example.key && example.fields.key === undefined
 
 export const exampleKey = ({ text, severity = 'normal' }: SourceExample): string => `${severity} ${text}`
 
@@ -172,19 +188,24 @@ export const withRule = (
 export function changeOf(
   { rules, examples = [] }: Pick<SourceRulesView, 'rules' | 'examples'>,
   index: number | null,
-  draft: { rule: SourceRule; position: number },
+  draft: Draft,
   example: RuleExample | null,
 ): RulesChange {
-  const { rule, position } = draft
-  const change = { rules: withRule(rules, index, draft) }
-  const text = example?.body.trim().slice(0, limits.inputTextLength)
+  const { rule, position, ends } = draft
+  const paired = rules.map((each, at) =>
+    at + 1 === ends && rule.key ? { ...each, key: each.key ?? rule.key } : each,
+  )
+  const change = { rules: withRule(paired, index, draft) }
+  const text = [example?.body.trim(), ...(example?.fileNames ?? [])]
+    .join('\n')
+    .slice(0, limits.inputTextLength)
   if (!example || !text) return change
   const kept = withExample(examples, { text, severity: example.severity })
   // An example has no fields, so it could not test a rule that needs them.
   const isKept = kept !== examples && kept.length <= limits.examples && rule.when.fields === undefined
   return {
     ...change,
-    ...(quiets(rule) && rule.when.contains && { confirm: [{ position, text }] }),
+    ...(rule.do !== 'ring' && rule.when.contains && { confirm: [{ position, text }] }),
     ...(isKept && { examples: kept }),
   }
 }

@@ -3,7 +3,6 @@
 import { type SourceRule, severities } from '@holdfast/api/contract/source-rules'
 import { t } from '@lingui/core/macro'
 import { formatList } from '../../../../lib/format.ts'
-import { quiets } from './rule-form.ts'
 import { quoted, severityTitles } from './rule-text.ts'
 
 type Condition = SourceRule['when']
@@ -41,7 +40,7 @@ function textSentences(body: string, proposed: readonly string[], rule: SourceRu
   const { contains = [] } = rule.when
   if (contains.length === 0)
     return [
-      quiets(rule)
+      rule.do !== 'ring'
         ? t`It has no words, so it quiets any text, including a fault that this source has never reported.`
         : t`It has no words, so it matches any text.`,
     ]
@@ -55,7 +54,7 @@ function textSentences(body: string, proposed: readonly string[], rule: SourceRu
     number !== undefined &&
       t`It applies to other numbers too, as in ${{ text: quoted(withOtherNumber(body, number)) }}.`,
     hasWords &&
-      quiets(rule) &&
+      rule.do !== 'ring' &&
       t`It quiets other words only if they name a fault that this source has reported, or after someone confirms the wording.`,
   ].filter((sentence) => sentence !== false)
 }
