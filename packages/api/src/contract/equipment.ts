@@ -99,6 +99,8 @@ export interface InputView extends InputOutcome {
   text: string
   /** `text` without its envelope, such as a syslog host name and tag, or an MQTT topic. */
   body: string
+  /** Of a mail's attachments. They are part of its wording. */
+  fileNames?: string[] | undefined
   fields: Record<string, string>
   severity: Severity
 }

@@ -1,6 +1,6 @@
 /** Proposes the condition of a rule from an example. Only a person makes it wider than the example. */
 import { type RuleAction, type Severity, type SourceRule, sourceRuleLimits } from './source-rules.ts'
-import { betweenTimestamps, tidy } from './wording.ts'
+import { betweenTimestamps, tidy, wordsOf } from './wording.ts'
 
 export interface Example {
   /** The text without its envelope. */
@@ -24,7 +24,8 @@ export function proposeRule({ body, severity, fields }: Example, action: RuleAct
     .map((part) => part.replaceAll('\n', ' ').trim())
     .filter((part) => /[^\s\p{P}]/u.test(part))
     .flatMap(fitted)
-  const conditions = identifyingFields.flatMap((name) => {
+  const isPayload = body.trim() === fields.payload && wordsOf(body).length === 0
+  const conditions = [...identifyingFields, ...(isPayload ? ['payload'] : [])].flatMap((name) => {
     const value = fields[name]
     return value && value.length <= sourceRuleLimits.textLength ? { name, values: [value] } : []
   })
@@ -35,7 +36,8 @@ export function proposeRule({ body, severity, fields }: Example, action: RuleAct
     contains.push(tidy(body).trim().split('\n', 1).join().slice(0, sourceRuleLimits.textLength))
   return {
     when: {
-      contains,
+      // A bare value, such as 0, is a field.
+      ...(conditions.every(({ name }) => name !== 'payload') && { contains }),
       ...(conditions.length > 0 && { fields: conditions }),
       ...(action !== 'ring' && severity !== 'urgent' && { maxSeverity: severity }),
     },

@@ -32,6 +32,7 @@ const timestamp = new RegExp(
   `(?<![\\p{L}\\p{N}]|\\d[.:\\/\\-])(?:(?:at|on|um|am|à|le|a las) )?(?:${[
     `${weekday}(?:${date}|${shortDate})(?:t|,? (?:at |um |- )?)${time}(?: ${year})?`,
     `${weekday}${date}`,
+    `(?<=(?:\\bts|time|timestamp)"? ?[:=] ?)[12]\\d{9}(?:\\d{3}|\\.\\d{1,9})?`,
     `${hourAndMinute}(?:${seconds}(?:${meridiem})?|${meridiem})${zone}(?:,? (?:${date}|${shortDate}))?`,
     `${time},? (?:${date}|${shortDate})`,
     `(?<=^[\\[\\(]?|(?:^| )(?:at|um|à|las|time:|zeit:) )${time}`,

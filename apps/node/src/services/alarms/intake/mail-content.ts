@@ -71,6 +71,7 @@ export async function alarmOfMail(
     device,
     id: envelopeSender,
     files,
+    ...(files.length > 0 && { fileNames: files.map(({ name }) => name) }),
     ...decoder.remarks,
   }
 }

@@ -26,16 +26,10 @@ import type { SourceRecord } from '../../../state/sources.ts'
 import type { Decision } from './decision.ts'
 import { decideGroup } from './groups.ts'
 import { type FaultKey, Matcher } from './match.ts'
+import { firstMatch, withOtherNumbers } from './own-rule.ts'
 import { presets } from './presets/presets.ts'
 import type { Report } from './report.ts'
-import {
-  type Knowledge,
-  newWordingOf,
-  noKnowledge,
-  quietsByWords,
-  senderKeyOf,
-  wordingHashOf,
-} from './wordings.ts'
+import { type Knowledge, noKnowledge, senderKeyOf, wordingHashOf } from './wordings.ts'
 
 export type Source = Pick<SourceRecord, 'rules' | 'presets' | 'keysSpanTopics' | 'isLog' | 'alarmRule'>
 
@@ -77,20 +71,15 @@ function decideOne(source: Source, report: Report, known: Knowledge): Decision {
   const formatKey = (format && matcher.keyOf(format.rule)) ?? keyOf(report.key)
   const isOver = report.isClear === true || format?.rule.do === 'clear'
 
-  let newWording: Decision['newWording']
-  const index = source.rules.findIndex((rule, index) => {
-    if (!matcher.matches(rule)) return false
-    // Unreadable text may have failed a rule that rings, so then no rule is explicit enough.
-    const mustAccount = report.isUnreadable ? rule.do !== 'ring' : quietsByWords(rule)
-    if (!mustAccount || (isOver && rule.do === 'clear')) return true
-    const wording = newWordingOf(rule, matcher, known, (matcher.keyOf(rule) ?? formatKey)?.name)
-    newWording ??= wording && { ...wording, position: index + 1, action: rule.do }
-    return wording === undefined
-  })
-  const own = source.rules[index]
-  const chosen: Listed | undefined = own
-    ? { rule: own, origin: { origin: 'source', position: index + 1 } }
-    : firstOf(presetRulesOf(source))
+  const isUnreadable = report.isUnreadable === true
+  const exact = firstMatch(source.rules, matcher, { known, isUnreadable, isOver, senderKey: formatKey?.name })
+  const preset = exact.found ? undefined : firstOf(presetRulesOf(source))
+  const isUnmatched = !(exact.found ?? exact.newWording ?? preset) && !isOver
+  const { found, newWording } = isUnmatched ? withOtherNumbers(source.rules, matcher, known) : exact
+  const own = found?.rule
+  const chosen: Listed | undefined = found
+    ? { rule: found.rule, origin: { origin: 'source', position: found.position } }
+    : preset
 
   const ownKey = chosen && matcher.keyOf(chosen.rule)
   // The sender's all-clear also ends a fault that a rule has renamed.

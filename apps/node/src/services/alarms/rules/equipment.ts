@@ -34,7 +34,7 @@ import { Matcher } from './match.ts'
 import { presets } from './presets/presets.ts'
 import { fieldsOfLines, type Report } from './report.ts'
 import { Review } from './review.ts'
-import { quietsByWords, ruleIdOf, withConfirmed, wordingOf } from './wordings.ts'
+import { newWordingOf, noKnowledge, quietsByWords, ruleIdOf, withConfirmed } from './wordings.ts'
 
 interface EquipmentOptions extends InputAccessOptions, InputCollectorOptions {
   proposer: Pick<Proposer, 'propose'>
@@ -208,12 +208,12 @@ const reportOfExample = ({ text, severity = 'normal' }: SourceExample): Report =
   priority: severity === 'low' ? 'normal' : severity,
 })
 
-/** Only a rule that quiets by words has wordings. @throws HoldfastError `bad-request` */
+/** Only a rule that quiets by words has wordings, and only for a text with more than its words. @throws HoldfastError `bad-request` */
 function wordingsOf(examples: NonNullable<SourceChange['confirm']>, rules: readonly SourceRule[]): Wording[] {
   return examples.flatMap(({ position, text }) => {
     const [rule, matcher] = [rules[position - 1], new Matcher({ text, priority: 'normal' })]
     if (rule === undefined) throw new HoldfastError('bad-request', msg`The source has no rule ${position}.`)
-    return quietsByWords(rule) ? wordingOf(rule, matcher.body) : []
+    return quietsByWords(rule) ? (newWordingOf(rule, matcher, noKnowledge, undefined) ?? []) : []
   })
 }
 
@@ -227,7 +227,7 @@ function demandPresets(names: readonly string[] = []): void {
 }
 
 function viewOf({ id, at, node, protocol, address, report, outcome }: ReceivedInput): InputView {
-  const { text, fields = {}, priority, severity = priority } = report
+  const { text, fields = {}, fileNames, priority, severity = priority } = report
   const body = text.slice(report.envelopeLength)
-  return { id, at, node, protocol, address, text, body, fields, severity, ...outcome }
+  return { id, at, node, protocol, address, text, body, fileNames, fields, severity, ...outcome }
 }

@@ -37,6 +37,7 @@ const loggedInput: z.ZodType<LoggedInput> = z.object({
   report: z.object({
     text: z.string().max(sourceRuleLimits.inputTextLength + 1),
     envelopeLength: z.int().min(0).optional(),
+    fileNames: z.array(z.string()).optional(),
     isUnreadable: z.literal(true).optional(),
     ...graded,
     parts: z.array(z.object({ ...graded, members: z.array(z.string()) })).optional(),

@@ -54,9 +54,10 @@ function shortenedFields(fields: ReportFields = {}): ReportFields {
 
 function shortened({ text, fields, key, parts = [], ...report }: Report): Report {
   const { priority, severity, isClear, ack, envelopeLength, isUnreadable } = report
-  const { valueLength } = fieldLimits
+  const { count, nameLength, valueLength } = fieldLimits
   return {
     ...{ priority, severity, isClear, ack, envelopeLength, isUnreadable, key: key && cut(key, valueLength) },
+    fileNames: report.fileNames?.slice(0, count).map((name) => cut(name, nameLength)),
     text: cut(text, sourceRuleLimits.inputTextLength),
     fields: shortenedFields(fields),
     ...(parts.length > 1 &&

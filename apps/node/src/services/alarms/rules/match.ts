@@ -1,7 +1,7 @@
 /** Tests 1 rule against a report. Users' text never becomes a pattern, so the time is linear in the length of the report. */
 import { isSameKey } from '@holdfast/api/contract/key-case'
 import { type SourceRule, severities } from '@holdfast/api/contract/source-rules'
-import { betweenTimestamps, foldCase, tidy, unspacedLetter } from '@holdfast/api/contract/wording'
+import { betweenTimestamps, foldCase, tidy, unspacedLetter, wordsOf } from '@holdfast/api/contract/wording'
 import type { Report } from './report.ts'
 
 /** A letter or digit of a script that separates its words with spaces. */
@@ -19,6 +19,17 @@ const searchable = (tidied: string): string => foldCase(tidied).replaceAll('\n',
 const phrasesOfRule = new WeakMap<SourceRule['when'], string[]>()
 export const phrasesOf = ({ when }: Pick<SourceRule, 'when'>): string[] =>
   phrasesOfRule.getOrInsertComputed(when, () => (when.contains ?? []).map((each) => searchable(tidy(each))))
+
+const spaced = (words: readonly string[]): string => ` ${words.join(' ')} `
+
+const wordsOfRule = new WeakMap<SourceRule['when'], string[]>()
+/** The words of each phrase; none if no phrase has a number. */
+const numberedPhrasesOf = ({ when }: SourceRule): string[] =>
+  wordsOfRule.getOrInsertComputed(when, ({ contains = [] }) =>
+    contains.some((phrase) => /\p{N}/u.test(phrase))
+      ? contains.map(wordsOf).flatMap((words) => (words.length > 0 ? spaced(words) : []))
+      : [],
+  )
 
 interface Span {
   start: number
@@ -41,6 +52,7 @@ export class Matcher {
   /** `#text` without case and line breaks. Both have each character at the same position. */
   readonly #searchable: string
   readonly #bodyStart: number
+  #words: string | undefined
   #fields: Map<string, string> | undefined
 
   constructor(report: Report) {
@@ -57,8 +69,24 @@ export class Matcher {
     return this.#text.slice(this.#bodyStart)
   }
 
+  /** The body, and the names of its attachments. */
+  get content(): string {
+    return [this.body, ...(this.#report.fileNames ?? [])].join('\n')
+  }
+
   matches(rule: SourceRule): boolean {
-    const { fields = [], minSeverity = 'low', maxSeverity = 'urgent' } = rule.when
+    return this.#meets(rule.when) && this.hasPhrasesOf(rule)
+  }
+
+  /** Whether a rule whose phrases have numbers would match if those were the text's. */
+  matchesOtherNumbers(rule: SourceRule): boolean {
+    const phrases = numberedPhrasesOf(rule)
+    if (phrases.length === 0 || !this.#meets(rule.when)) return false
+    this.#words ??= spaced(wordsOf(this.body))
+    return phrases.every((words) => this.#words?.includes(words))
+  }
+
+  #meets({ fields = [], minSeverity = 'low', maxSeverity = 'urgent' }: SourceRule['when']): boolean {
     const severity = severities.indexOf(this.#report.severity ?? this.#report.priority)
     return (
       severity >= severities.indexOf(minSeverity) &&
@@ -68,16 +96,15 @@ export class Matcher {
         return (
           value !== undefined && (values.length === 0 || values.some((each) => fold(each) === fold(value)))
         )
-      }) &&
-      this.hasPhrasesOf(rule)
+      })
     )
   }
 
   hasPhrasesOf(rule: SourceRule): boolean {
-    return phrasesOf(rule).every((phrase) => this.#find(phrase) !== null)
+    return phrasesOf(rule).every((phrase) => this.#find(phrase, 0, rule.do === 'ring') !== null)
   }
 
-  /** The lines of the body, split at the rule's own words: its phrases, and the fields that it names. */
+  /** The lines of the content, split at the rule's own words: its phrases, and the fields that it names. */
   partsBeside(rule: SourceRule): string[] {
     const named = [
       ...(rule.when.fields ?? []).flatMap(({ name, values }) => [name, ...values]),
@@ -95,13 +122,17 @@ export class Matcher {
       if (start > from) parts.push(this.#text.slice(from, start).replace(/!$/, '¬'))
       from = Math.max(from, end)
     }
-    return [...parts, this.#text.slice(from)].flatMap((part) => part.split('\n'))
+    const lines = [...parts, this.#text.slice(from)].flatMap((part) => part.split('\n'))
+    // So is "OK: 0".
+    return [...lines.map((line) => line.replace(/^ ?: ?0$/, '¬')), ...(this.#report.fileNames ?? [])]
   }
 
   /** The key of a rule that matches. Undefined: it has none, or the report lacks a field that it names. */
   keyOf(rule: SourceRule): FaultKey | undefined {
     const { key } = rule
     if (key === undefined) return undefined
+    // A rule for "Room 12" rings for "Room 12-3" too, but that is another fault.
+    if (!key.includes('{') && phrasesOf(rule).some((phrase) => this.#find(phrase) === null)) return undefined
     // A process ID in a syslog tag changes when the sender restarts.
     const envelope = withoutProcessId(this.#text.slice(0, this.#bodyStart))
     // A trap's number names no machine, and its all-clear has another.
@@ -141,11 +172,15 @@ export class Matcher {
     return this.#fields.get(fold(name))
   }
 
-  /** The first occurrence of a phrase as whole words: "OK" is not in "smoke". */
-  #find(phrase: string, from = 0): Span | null {
+  /**
+   * The first occurrence of a phrase as whole words: "OK" is not in "smoke".
+   * @param splitsNumbers whether "0" is in "1.0" and "12" in "12/2"
+   */
+  #find(phrase: string, from = 0, splitsNumbers = false): Span | null {
     const text = this.#searchable
     for (let start = text.indexOf(phrase, from); start >= 0; start = text.indexOf(phrase, start + 1)) {
       const end = start + phrase.length
+      if (!splitsNumbers && splitsNumber(text, { start, end })) continue
       if (startsWord.test(phrase) && endsWord.test(text.slice(Math.max(0, start - 2), start))) continue
       if (!endsWord.test(phrase.slice(-2)) || !startsWord.test(text.slice(end, end + 2)))
         return { start, end }
@@ -175,6 +210,11 @@ export class Matcher {
     return value
   }
 }
+
+/** Whether a span begins or ends inside a number, or leaves out its minus sign. */
+const splitsNumber = (text: string, { start, end }: Span): boolean =>
+  /(?:\d[.,:/-]|(?:^|[ (=:])[-−])\d$/.test(text.slice(Math.max(0, start - 2), start + 1)) ||
+  /^\d[.,:/-]\d/.test(text.slice(end - 1, end + 2))
 
 const withoutProcessId = (text: string): string => text.replace(/\[\d{1,10}\]:/, ':')
 

@@ -27,6 +27,8 @@ export interface Report
   /** The same on a finer scale, from 0 to 15, if the protocol has one. */
   level?: number | undefined
   fields?: ReportFields | undefined
+  /** Of its attachments. A rule must account for them too, because the fault may be only there. */
+  fileNames?: string[] | undefined
   /** The sender's name for the fault. */
   key?: string | undefined
   /** The sender's name for 1 period of the fault. */

@@ -1,6 +1,7 @@
 /** Finds the wordings in a source's recent messages that its rules would quiet if someone confirmed them. */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { UnconfirmedWording } from '@holdfast/api/contract/equipment'
+import type { FileView } from '@holdfast/api/contract/files'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { entryKinds } from '@holdfast/api/contract/protocol'
 import { type SourceRule, sourceRuleLimits, type Wording } from '@holdfast/api/contract/source-rules'
@@ -30,12 +31,12 @@ export interface ReviewOptions extends KnownFaultsOptions {
 }
 
 interface Stored {
-  sender: number
   kind: number
   at: number
   clientId: string
   body: string
   data: string | null
+  files: string | null
 }
 
 /** For 1 source and 1 reader. */
@@ -63,7 +64,7 @@ export class Review {
   async addChannel(program: PersonRecord, channel: ChannelRecord, readerNo: number): Promise<void> {
     const { db, clock } = this.#o
     const since = clock.now() - sourceRuleLimits.reviewDays * dayMs
-    const sql = `SELECT sender, kind, at, clientId, iif(sender = :sender AND revision IS NULL, body, '') AS body, iif(sender = :sender, data) AS data
+    const sql = `SELECT kind, at, clientId, files, iif(sender = :sender AND revision IS NULL, body, '') AS body, iif(sender = :sender, data) AS data
       FROM message WHERE key BETWEEN :from AND :to ORDER BY key DESC`
     const oldest = channel.head - reviewLimits.entries
     for (let to = channel.head; to > oldest && mayRead(channel, readerNo); to -= reviewLimits.slice) {
@@ -83,13 +84,19 @@ export class Review {
     if (!this.#found.has(wording.id)) this.#add(wording, at)
   }
 
-  #addMessage({ at, clientId, body, data }: Stored): void {
+  #addMessage({ at, clientId, body, data, files }: Stored): void {
     const { ack, alarmKey, fault }: MessageData = JSON.parse(data ?? '{}')
     if (fault?.newWording) this.#add(fault.newWording, at)
     if (ack !== undefined) return
     // A message keeps neither its severity nor all of its fields, so only a rule's phrases are compared.
     const report = this.#o.reportOf(body, clientId)
-    const matcher = new Matcher({ ...report, priority: 'normal', fields: fieldsOfLines(report.text) })
+    const fileNames = (JSON.parse(files ?? '[]') as FileView[]).map(({ name }) => name)
+    const matcher = new Matcher({
+      ...report,
+      fileNames,
+      priority: 'normal',
+      fields: fieldsOfLines(report.text),
+    })
     const name = alarmKey?.split(subkeySeparator, 1)[0]
     const wordings = this.#rules
       .filter((rule) => quietsByWords(rule) && matcher.hasPhrasesOf(rule))

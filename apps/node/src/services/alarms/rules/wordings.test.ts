@@ -45,6 +45,11 @@ test.for([
   [freezers, ['Freezer 3 alarm'], 'Freezer 3 !OK', 'ring'],
   [freezers, ['Freezer 3 alarm'], '❌ Freezer 3 OK', 'ring'],
   [freezers, ['Freezer 3 alarm'], 'Freezer 3 OK?', 'ring'],
+  [freezers, ['Freezer 3 alarm'], 'Freezer 3 OK: 0', 'ring'],
+  ...['0.5', '1.0', '1,0,1'].map((text) => [[rule('0', 'post')], [], text, 'ring']),
+  [[rule('5', 'post')], [], '-5', 'ring'],
+  [[rule('cancelled Room 12', 'clear', 'k')], [], 'cancelled Room 12/2', 'ring'],
+  [[rule('cancelled Room 12', 'clear', 'k')], [], 'cancelled Room 12, 10:02:33', 'clear'],
   [freezers, ['Freezer 3 alarm'], 'Freezer 3 OK\nDoor open', 'ring'],
   [freezers, ['Blood fridge 3 alarm'], 'Fridge 3 OK', 'ring'],
   [[rule('cooling', 'ring', '{before}'), freezers[1]], ['Freezer 3 not cooling'], 'Freezer 3 not OK', 'ring'],
@@ -72,6 +77,40 @@ test('a new wording names its rule, and is quiet with any numbers once it is con
   const send = sourceWith(fire, [[0, text]])
   expect(send('panel-1 fire: Test fire, zone 27 entrance', { envelopeLength: 14 }).action).toBe('post')
   expect(send('FIRE Zone 1 Entrance test').action).toBe('ring')
+})
+
+test("other numbers than a rule's are a new wording, which ends no fault once it is confirmed", () => {
+  const rules = [rule('Logger heartbeat 1042', 'ignore'), rule('Pump 11 running', 'clear', 'pump-11')]
+  const confirmed = new Set([wordingOf(rules[0], 'Logger heartbeat 1042').id])
+  const known = { ...noKnowledge, isConfirmed: (id) => confirmed.has(id) }
+  const send = (text) => decide({ rules, presets: [], alarmRule }, { text, priority: 'normal' }, known)
+  for (const text of ['Logger heartbeat 1043', 'Pump 12 running']) {
+    const { action, newWording } = send(text)
+    expect(action).toBe('ring')
+    confirmed.add(newWording.id)
+  }
+  expect(send('Logger heartbeat 7').action).toBe('ignore')
+  expect(send('Logger heartbeat 7 missed').action).toBe('ring')
+  expect(send('Pump 13 running')).toMatchObject({ action: 'post', key: undefined })
+  expect(send('Pump 11 running')).toMatchObject({ action: 'clear', key: { name: 'pump-11' } })
+})
+
+test('a rule that rings for part of a number does not give it its key', () => {
+  const send = sourceWith([rule('Room 12', 'ring', 'room-12')])
+  expect(send('Room 12').key).toEqual({ name: 'room-12' })
+  expect(send('Room 12-3')).toMatchObject({ rule: { position: 1 }, key: undefined })
+})
+
+test('an attachment is part of the wording', () => {
+  const send = sourceWith([rule('Weekly test', 'post')], [[0, 'Weekly test\nreport-1.pdf']])
+  expect(send('Weekly test', { fileNames: ['report-2027.pdf'] }).action).toBe('post')
+  expect(send('Weekly test', { fileNames: ['faults.txt'] }).action).toBe('ring')
+})
+
+test('a proposal has a bare payload as a field, and leaves out a time in seconds', () => {
+  const proposed = (body, fields = {}) => proposeRule({ body, severity: 'urgent', fields }, 'post').when
+  expect(proposed('0', { payload: '0' })).toEqual({ fields: [{ name: 'payload', values: ['0'] }] })
+  expect(proposed('{"alarm":0,"ts":1799435405}')).toEqual({ contains: ['{"alarm":0,"ts":'] })
 })
 
 test("a field's value and a sender's own all-clear need no confirmation", () => {

@@ -51,12 +51,15 @@ export const wordingHashOf = (body: string): string => digest(wordsOf(body), 11)
 /** A parameter named `key` may be a credential, so only its hash is stored. */
 export const senderKeyOf = (key: string): string => digest(key.toLowerCase(), 11)
 
-/** @param body a text without its envelope */
-export function wordingOf(rule: SourceRule, body: string): Wording {
+/**
+ * @param body a text without its envelope
+ * @param hasOtherNumbers than the rule's phrases. Confirming that widens the rule, which confirming its example must not.
+ */
+export function wordingOf(rule: SourceRule, body: string, hasOtherNumbers = false): Wording {
   const { wordingTextLength } = sourceRuleLimits
   const ruleId = ruleIdOf(rule)
   const text = body.slice(0, wordingTextLength).toWellFormed() + (body.length > wordingTextLength ? '…' : '')
-  return { id: digest([ruleId, wordsOf(body)], 22), rule: ruleId, text }
+  return { id: digest([ruleId, wordsOf(body), hasOtherNumbers], 22), rule: ruleId, text }
 }
 
 /** A condition on whole fields or on the severity is an explicit statement, and needs no confirmation. */
@@ -77,7 +80,7 @@ export function newWordingOf(
     .map(wordsOf)
     .filter((words) => words.length > 0)
   if (parts.length === 0) return undefined
-  const wording = wordingOf(rule, matcher.body)
+  const wording = wordingOf(rule, matcher.content)
   if (known.isConfirmed(wording.id)) return undefined
   const words = parts.flat()
   if (words.some((word) => negations.has(word))) return wording
