@@ -43,6 +43,9 @@ const conversions: Record<string, Conversion> = {
 
 const devicesAsLogsSql = `INSERT INTO source (id, isLog) SELECT id, 1 FROM person WHERE instr(' ' || can || ' ', ' device ') > 0`
 
+const moveChangesSql = `INSERT INTO change (kind, id, "index") SELECT 'source', substr(id, ?), "index" FROM change WHERE kind = 'setting' AND id GLOB ?
+  ON CONFLICT (kind, id) DO UPDATE SET "index" = max("index", excluded."index")`
+
 /** The upgrade step. */
 export function moveSourceSettings(db: Database.Database): void {
   // Every device that this release creates has a row, so the others were created when syslog below warning was always ignored.
@@ -52,6 +55,8 @@ export function moveSourceSettings(db: Database.Database): void {
   for (const prefix of Object.keys(conversions)) {
     const rows = take.all(`${prefix}*`).sort((a, b) => (a.key < b.key ? -1 : 1))
     for (const { key, value, ...stored } of rows) storeFormerSetting(db, key, value, stored)
+    // An edge node that has been offline must still learn of the change.
+    db.prepare(moveChangesSql).run(prefix.length + 1, `${prefix}*`)
     db.prepare("DELETE FROM change WHERE kind = 'setting' AND id GLOB ?").run(`${prefix}*`)
   }
 }
