@@ -29,6 +29,7 @@ const users = {
   outsider: { id: '', token: '' },
   ben: { id: '', token: '' },
   cara: { id: '', token: '' },
+  dora: { id: '', token: '' },
 }
 /** By host or by the name of a program in the hub. */
 const doors = new Map<string, number>()
@@ -167,7 +168,7 @@ beforeAll(async () => {
   const { password } = cluster.admin
   token = (await signIn(cluster.admin.name)).token ?? ''
   const api = apiAt('hf1')
-  for (const name of ['ana', 'outsider', 'ben', 'cara'] as const) {
+  for (const name of ['ana', 'outsider', 'ben', 'cara', 'dora'] as const) {
     await api.people.add.mutate({ name, role: 'member', kind: 'person', password })
     const session = await signIn(name)
     users[name] = { id: session.person.id, token: session.token ?? '' }
@@ -269,7 +270,8 @@ test('a brief fault rings a colleague only if the packets to the holder’s page
   await lab.run('hf1', ['ip', 'addr', 'add', `${lossy[0]}/24`, 'dev', 'eth0'])
   doors.set('lossy', await openDoor(lab, lossy[0], 7443))
   doors.set('lossy relay', await openDoor(lab, lossy[1], hubPorts.relay))
-  const holders = ['ben', 'cara', 'ana'] as const
+  // Ana still has connected pagers from the previous test.
+  const holders = ['ben', 'cara', 'dora'] as const
   for (const holder of holders) {
     const members = [holder, 'outsider']
     const { id } = await api.channels.create.mutate({ name: `gas-${holder}`, kind: 'group', members })
@@ -279,9 +281,9 @@ test('a brief fault rings a colleague only if the packets to the holder’s page
   }
   await follow(phoneAt('hf1', await addPager('ben')))
   await follow(phoneAt('relay', await addPager('cara')))
-  await follow(phoneAt('lossy', await addPager('ana')))
-  await follow(phoneAt('lossy', await addPager('ana')), 'socket')
-  await follow(phoneAt('lossy relay', await addPager('ana')))
+  await follow(phoneAt('lossy', await addPager('dora')))
+  await follow(phoneAt('lossy', await addPager('dora')), 'socket')
+  await follow(phoneAt('lossy relay', await addPager('dora')))
   const colleague = await follow(phoneAt('hf2', await addPager('outsider')))
   const rules = `table inet lossy { chain input { type filter hook input priority 0; ip saddr { ${lossy} } drop; }; }`
   await lab.run(hub, ['nft', '-f', '-'], rules)
@@ -292,10 +294,10 @@ test('a brief fault rings a colleague only if the packets to the holder’s page
     const fault = { channel: `gas-${holder}`, alarmKey: 'gas' }
     const alarm = { ...fault, text: `Gas for ${holder}`, ack: { ...ack, from: 'any' } } as const
     targets.push({ channel: fault.channel, seq: (await api.messages.post.mutate(alarm)).seq })
-    if (holder === 'ana') await api.messages.post.mutate({ ...fault, text: 'Gas normal', allClear: true })
+    if (holder === 'dora') await api.messages.post.mutate({ ...fault, text: 'Gas normal', allClear: true })
   }
   const rung = () => colleague.events().flatMap(({ priority = 0, message }) => (priority > 3 ? message : []))
-  await expect.poll(rung, { timeout: 120_000 }).toEqual(['Gas for ana'])
+  await expect.poll(rung, { timeout: 120_000 }).toEqual(['Gas for dora'])
   const receivers = async (target: { channel: string; seq: number }) => {
     const { events, people } = await api.alarms.timeline.query(target)
     return events.flatMap((each) =>
