@@ -7,6 +7,7 @@ test.each([
   'Camera offline\npassword: «hunter2»\nzone: 3',
   'Camera offline: Password: «correct horse battery»\r\nZone: 3',
   'Admin password: «letmein»',
+  'auth failed password "«two words 7»" for admin',
   'Password for admin: «letmein»',
   'Kennwort (Admin)   : «geheim»',
   'Mot de passe : «bonjour»',

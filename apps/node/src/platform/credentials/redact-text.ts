@@ -23,9 +23,15 @@ const randomWord = /[^\p{L}\s.,!?'-]/u
 const xmlElement = /(<([\w:.-]{1,64})(\s[^<>]{0,500})?>)(<!\[CDATA\[.{0,4096}?\]\]>|[^<]+)(?=<\/)/gs
 const xmlPair = /(\b(?:name|key)=["']([^"'\s]{1,64})["']\s+value=)("[^"]*"|'[^']*')/gi
 
+/** A quoted value needs no separator, as in `password "x"`. */
+const quotedAfterName =
+  /(\b(?:pass(?:word|wort|wd|phrase)|kennwort|mot de passe|contraseña) )("[^"\n]{1,200}"|'[^'\n]{1,200}')/giu
+
 export function redactText(text: string): string {
   const shown = redactUrls(text)
-  return mayBeSecret.test(shown) ? redactPairs(redactXml(shown)) : shown
+  return mayBeSecret.test(shown)
+    ? redactPairs(redactXml(shown).replace(quotedAfterName, `$1"${redactionMark}"`))
+    : shown
 }
 
 /** A field is judged like the line that shows it. */

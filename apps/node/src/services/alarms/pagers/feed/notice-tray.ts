@@ -67,10 +67,11 @@ export class NoticeTray {
   #write(slot: number, items: Map<string, Item>, omitted: number): void {
     const { say } = this.#writer
     const all = [...items.values()]
-    const lastHint = all.findLastIndex(({ message }) => message.endsWith(soundHint(say)))
-    const listed = all.map((item, n) =>
-      n < lastHint ? { ...item, message: item.message.replace(soundHint(say), '') } : item,
-    )
+    const hint = all.some(({ message }) => message.endsWith(soundHint(say))) ? soundHint(say) : ''
+    const listed = all.map((item, n) => {
+      const message = item.message.replace(soundHint(say), '') + (n === all.length - 1 ? hint : '')
+      return message === item.message ? item : { ...item, message }
+    })
     const excess = listed.length - Math.max(1, fittingCount(listed.toReversed(), listBytes))
     if (items.size === 0) return void this.#writer.clear(`notice${slot}`)
     const notice = notificationOf(say, listed.slice(excess), 'ended', omitted + excess)

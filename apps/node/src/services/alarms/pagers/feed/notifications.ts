@@ -160,7 +160,7 @@ type Titles<Value> = Record<string, (say: Say, value: Value) => string>
 
 const groupTitles = {
   alarms: (say, count) => say(msg`${count} alarms`),
-  ended: (say, count) => say(msg`${count} ended alarms`),
+  ended: (say, count) => say(msg`${count} alarms no longer ring here`),
   messages: (say, count) => say(msg`${count} new messages`),
 } satisfies Titles<number>
 
