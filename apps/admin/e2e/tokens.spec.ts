@@ -127,7 +127,7 @@ test('an owner connects a webhook, and teaches it a rule from one of its inputs'
   const preview = dialog.getByRole('region', { name: 'Effect on examples and recent inputs' })
   await expect(dialog.getByLabel('Words in the text')).toHaveValue('Self-test 102 passed')
   await expect(dialog.getByLabel('Highest severity')).toHaveValue('normal')
-  await expect(preview.getByRole('listitem')).toHaveText([/102.*Ignored/])
+  await expect(preview.getByRole('listitem')).toHaveText([/102.*Ignored/, /101.*Alarm.*New wording/])
   await expect(dialog).not.toContainText('wider than its example')
   await dialog.getByLabel('Words in the text').fill('Self-test\npassed')
   await expect(dialog).toContainText('It applies to other numbers too, as in “Self-test 103 passed”.')

@@ -43,7 +43,7 @@ export function SearchedTable<Row>({ rows, textOf, ...props }: SearchedTableProp
         rows.length >= searchFrom && (
           <SearchInput
             aria-label={t`Search ${{ items: midSentence(props.label) }}`}
-            placeholder={t`Name`}
+            placeholder={t`Search`}
             value={text}
             onChange={(_event, value) => setText(value)}
             onClear={() => setText('')}

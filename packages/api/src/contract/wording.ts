@@ -57,3 +57,9 @@ export function wordsOf(text: string): string[] {
   const rest = foldCase(betweenTimestamps(tidy(text)).join(' '))
   return Array.from(rest.matchAll(token), ([, word]) => word).filter((word) => word !== undefined)
 }
+
+const loneZero = /(?<![\p{L}\p{N}]|\d[.,:/-])0(?!\p{N}|[.,:/-]\d)/gu
+
+/** The words, and each 0 that stands alone: "0 faults" says something else than "3 faults". */
+export const wordsAndZerosOf = (text: string): string[] =>
+  wordsOf(betweenTimestamps(tidy(text)).join(' ').replaceAll(loneZero, '∅'))

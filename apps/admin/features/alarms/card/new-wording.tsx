@@ -3,7 +3,6 @@ import type { Wording } from '@holdfast/api/contract/source-rules'
 import { t } from '@lingui/core/macro'
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { useId } from 'react'
-import { Tag } from '../../../components/chat/tag.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api, trpc } from '../../../lib/api.ts'
 import { failureOf } from '../../../lib/errors.ts'
@@ -34,8 +33,7 @@ export function NewWording({ source, wording, ...props }: NewWordingProps) {
   return (
     <div className={css.facts}>
       <p id={id}>
-        <Tag>{t`New wording`}</Tag>{' '}
-        {t`A rule would keep this text quiet if its wording were confirmed. After you confirm it, such texts no longer ring, whatever their numbers. This alarm does not change.`}
+        {t`A rule would keep this text quiet if its wording were confirmed. After you confirm it, these words no longer ring, also with other numbers. This alarm does not change.`}
       </p>
       <div className={css.buttons}>
         <GuardedButton {...props} aria-describedby={id} onClick={() => confirm.isPending || confirm.mutate()}>

@@ -211,7 +211,7 @@ const reportOfExample = ({ text, severity = 'normal' }: SourceExample): Report =
 /** Only a rule that quiets by words has wordings, and only for a text with more than its words. @throws HoldfastError `bad-request` */
 function wordingsOf(examples: NonNullable<SourceChange['confirm']>, rules: readonly SourceRule[]): Wording[] {
   return examples.flatMap(({ position, text }) => {
-    const [rule, matcher] = [rules[position - 1], new Matcher({ text, priority: 'normal' })]
+    const [rule, matcher] = [rules[position - 1], new Matcher({ text, priority: 'urgent' })]
     if (rule === undefined) throw new HoldfastError('bad-request', msg`The source has no rule ${position}.`)
     return quietsByWords(rule) ? (newWordingOf(rule, matcher, noKnowledge, undefined) ?? []) : []
   })

@@ -1,6 +1,6 @@
 /** Tests 1 rule against a report. Users' text never becomes a pattern, so the time is linear in the length of the report. */
 import { isSameKey } from '@holdfast/api/contract/key-case'
-import { type SourceRule, severities } from '@holdfast/api/contract/source-rules'
+import { type Severity, type SourceRule, severities } from '@holdfast/api/contract/source-rules'
 import { betweenTimestamps, foldCase, tidy, unspacedLetter, wordsOf } from '@holdfast/api/contract/wording'
 import type { Report } from './report.ts'
 
@@ -74,6 +74,10 @@ export class Matcher {
     return [this.body, ...(this.#report.fileNames ?? [])].join('\n')
   }
 
+  get severity(): Severity {
+    return this.#report.severity ?? this.#report.priority
+  }
+
   matches(rule: SourceRule): boolean {
     return this.#meets(rule.when) && this.hasPhrasesOf(rule)
   }
@@ -87,7 +91,7 @@ export class Matcher {
   }
 
   #meets({ fields = [], minSeverity = 'low', maxSeverity = 'urgent' }: SourceRule['when']): boolean {
-    const severity = severities.indexOf(this.#report.severity ?? this.#report.priority)
+    const severity = severities.indexOf(this.severity)
     return (
       severity >= severities.indexOf(minSeverity) &&
       severity <= severities.indexOf(maxSeverity) &&

@@ -2,7 +2,7 @@
 import type { SourceRule } from '@holdfast/api/contract/source-rules'
 import type { Decision } from './decision.ts'
 import type { Matcher } from './match.ts'
-import { type Knowledge, newWordingOf, quietsByWords, wordingOf } from './wordings.ts'
+import { type Knowledge, newWordingOf, quietsByWords, unconfirmed } from './wordings.ts'
 
 export interface OwnRule {
   found?: { rule: SourceRule; position: number }
@@ -46,8 +46,8 @@ export function withOtherNumbers(rules: readonly SourceRule[], matcher: Matcher,
   for (const [index, rule] of rules.entries()) {
     if (!quietsByWords(rule) || !matcher.matchesOtherNumbers(rule)) continue
     const [position, action] = [index + 1, rule.do === 'clear' ? 'post' : rule.do] as const
-    const wording = wordingOf(rule, matcher.content, true)
-    if (known.isConfirmed(wording.id)) return { found: { rule: { when: rule.when, do: action }, position } }
+    const wording = unconfirmed(rule, matcher, known, true)
+    if (wording === undefined) return { found: { rule: { when: rule.when, do: action }, position } }
     newWording ??= { ...wording, position, action }
   }
   return { newWording }

@@ -14,7 +14,15 @@ import { messageKey } from '../../../state/keys.ts'
 import type { KnownFaultsOptions } from './known-faults.ts'
 import { Matcher } from './match.ts'
 import { fieldsOfLines } from './report.ts'
-import { type Knowledge, newWordingOf, quietsByWords, ruleIdOf } from './wordings.ts'
+import {
+  isCovered,
+  type Knowledge,
+  newWordingOf,
+  quietsByWords,
+  ruleIdOf,
+  stemOf,
+  wordingOf,
+} from './wordings.ts'
 
 const reviewLimits = {
   /** The latest entries of a channel. */
@@ -81,7 +89,7 @@ export class Review {
 
   /** An input counts only if no message has its wording, because most inputs are also messages. */
   addInput(wording: Wording, at: number): void {
-    if (!this.#found.has(wording.id)) this.#add(wording, at)
+    if (!this.#found.has(stemOf(wording.id))) this.#add(wording, at)
   }
 
   #addMessage({ at, clientId, body, data, files }: Stored): void {
@@ -95,20 +103,21 @@ export class Review {
       ...report,
       fileNames,
       priority: 'normal',
+      severity: 'low',
       fields: fieldsOfLines(report.text),
     })
     const name = alarmKey?.split(subkeySeparator, 1)[0]
-    const wordings = this.#rules
-      .filter((rule) => quietsByWords(rule) && matcher.hasPhrasesOf(rule))
-      .map((rule) => newWordingOf(rule, matcher, this.#known, matcher.keyOf(rule)?.name ?? name))
-    if (wordings[0] && !wordings.includes(undefined)) this.#add(wordings[0], at)
+    const rules = this.#rules.filter((rule) => quietsByWords(rule) && matcher.hasPhrasesOf(rule))
+    const isNew = (rule: SourceRule) =>
+      newWordingOf(rule, matcher, this.#known, matcher.keyOf(rule)?.name ?? name)
+    if (rules[0] && rules.every(isNew)) this.#add(wordingOf(rules[0], matcher.content), at)
   }
 
   #add({ id, rule, text }: Wording, at: number): void {
     const index = this.#ruleIds.indexOf(rule)
     const action = this.#rules[index]?.do
-    if (action === undefined || this.#known.isConfirmed(id)) return
-    const found = this.#found.getOrInsert(id, {
+    if (action === undefined || isCovered(this.#known, id)) return
+    const found = this.#found.getOrInsert(stemOf(id), {
       id,
       rule,
       text,
@@ -118,6 +127,8 @@ export class Review {
       lastAt: at,
     })
     found.count += 1
+    // The greater ID has the higher severity.
+    if (id > found.id) found.id = id
     found.lastAt = Math.max(found.lastAt, at)
   }
 }

@@ -72,8 +72,12 @@ test.for([
 test('a new wording names its rule, and is quiet with any numbers once it is confirmed', () => {
   const text = 'TEST FIRE Zone 1 Entrance'
   const { newWording, fault } = sourceWith(fire)(text)
-  expect(newWording).toEqual({ ...wordingOf(fire[0], text), position: 1, action: 'post' })
-  expect(fault.newWording).toEqual(wordingOf(fire[0], text))
+  expect(newWording).toEqual({
+    ...wordingOf(fire[0], text, { severity: 'normal' }),
+    position: 1,
+    action: 'post',
+  })
+  expect(fault.newWording).toEqual(wordingOf(fire[0], text, { severity: 'normal' }))
   const send = sourceWith(fire, [[0, text]])
   expect(send('panel-1 fire: Test fire, zone 27 entrance', { envelopeLength: 14 }).action).toBe('post')
   expect(send('FIRE Zone 1 Entrance test').action).toBe('ring')
@@ -111,6 +115,20 @@ test('a proposal has a bare payload as a field, and leaves out a time in seconds
   const proposed = (body, fields = {}) => proposeRule({ body, severity: 'urgent', fields }, 'post').when
   expect(proposed('0', { payload: '0' })).toEqual({ fields: [{ name: 'payload', values: ['0'] }] })
   expect(proposed('{"alarm":0,"ts":1799435405}')).toEqual({ contains: ['{"alarm":0,"ts":'] })
+})
+
+test('a wording that was confirmed at its alarm keeps its severity and its zeros', () => {
+  const rules = [rule('scan finished', 'post')]
+  const confirmed = new Set()
+  const known = { ...noKnowledge, isConfirmed: (id) => confirmed.has(id) }
+  const send = (text, severity = 'normal') =>
+    decide({ rules, presets: [], alarmRule }, { text, priority: 'normal', severity }, known)
+  confirmed.add(send('Scan finished in 12 s: 0 faults').newWording.id)
+  expect(send('Scan finished in 30.0 s: 0 faults', 'low').action).toBe('post')
+  expect(send('Scan finished in 12 s: 0 faults', 'high').action).toBe('ring')
+  expect(send('Scan finished in 12 s: 3 faults').action).toBe('ring')
+  confirmed.add(send('Scan finished: 7 files').newWording.id)
+  expect(send('Scan finished: 0 files').action).toBe('post')
 })
 
 test("a field's value and a sender's own all-clear need no confirmation", () => {

@@ -1,7 +1,13 @@
 /** Quiet must be earned: a rule that is based on words quiets a text only if it accounts for every word of it. See DESIGN.md. */
 import { hash } from 'node:crypto'
-import { type SourceRule, sourceRuleLimits, type Wording } from '@holdfast/api/contract/source-rules'
-import { wordsOf } from '@holdfast/api/contract/wording'
+import {
+  type Severity,
+  type SourceRule,
+  severities,
+  sourceRuleLimits,
+  type Wording,
+} from '@holdfast/api/contract/source-rules'
+import { wordsAndZerosOf, wordsOf } from '@holdfast/api/contract/wording'
 import { Matcher, phrasesOf } from './match.ts'
 
 /** What a node knows of 1 source, apart from its rules. */
@@ -51,15 +57,45 @@ export const wordingHashOf = (body: string): string => digest(wordsOf(body), 11)
 /** A parameter named `key` may be a credential, so only its hash is stored. */
 export const senderKeyOf = (key: string): string => digest(key.toLowerCase(), 11)
 
-/**
- * @param body a text without its envelope
- * @param hasOtherNumbers than the rule's phrases. Confirming that widens the rule, which confirming its example must not.
- */
-export function wordingOf(rule: SourceRule, body: string, hasOtherNumbers = false): Wording {
-  const { wordingTextLength } = sourceRuleLimits
-  const ruleId = ruleIdOf(rule)
-  const text = body.slice(0, wordingTextLength).toWellFormed() + (body.length > wordingTextLength ? '…' : '')
-  return { id: digest([ruleId, wordsOf(body), hasOtherNumbers], 22), rule: ruleId, text }
+export interface Variant {
+  /** The highest that the wording covers. A text that a person has typed has none, and covers all. */
+  severity?: Severity
+  /** The text has other numbers than the rule's phrases. Confirming that widens the rule, which confirming its example must not. */
+  hasOtherNumbers?: boolean
+}
+
+/** An ID is a hash, followed by the index of its severity. */
+const idOf = (
+  rule: SourceRule,
+  words: string[],
+  { severity = 'urgent', hasOtherNumbers = false }: Variant,
+): string => digest([ruleIdOf(rule), words, hasOtherNumbers], 21) + severities.indexOf(severity)
+
+/** Equal for wordings that differ only in their severity. */
+export const stemOf = (id: string): string => id.slice(0, -1)
+
+/** Whether a wording is confirmed for its own severity or a higher one. */
+export const isCovered = (known: Knowledge, id: string): boolean =>
+  severities.some((_, index) => index >= Number(id.at(-1)) && known.isConfirmed(stemOf(id) + index))
+
+/** @param content a text without its envelope */
+export function wordingOf(rule: SourceRule, content: string, variant: Variant = {}): Wording {
+  const { wordingTextLength: length } = sourceRuleLimits
+  const text = content.slice(0, length).toWellFormed() + (content.length > length ? '…' : '')
+  return { id: idOf(rule, wordsAndZerosOf(content), variant), rule: ruleIdOf(rule), text }
+}
+
+/** A wording that was confirmed with a 0 covers only a 0 there. One without covers any number. */
+export function unconfirmed(
+  rule: SourceRule,
+  { content, severity }: Matcher,
+  known: Knowledge,
+  hasOtherNumbers = false,
+): Wording | undefined {
+  const variant = { severity, hasOtherNumbers }
+  if (isCovered(known, idOf(rule, wordsOf(content), variant))) return undefined
+  const wording = wordingOf(rule, content, variant)
+  return isCovered(known, wording.id) ? undefined : wording
 }
 
 /** A condition on whole fields or on the severity is an explicit statement, and needs no confirmation. */
@@ -75,13 +111,11 @@ export function newWordingOf(
   known: Knowledge,
   name: string | undefined,
 ): Wording | undefined {
-  const parts = matcher
-    .partsBeside(rule)
-    .map(wordsOf)
-    .filter((words) => words.length > 0)
-  if (parts.length === 0) return undefined
-  const wording = wordingOf(rule, matcher.content)
-  if (known.isConfirmed(wording.id)) return undefined
+  const lines = matcher.partsBeside(rule)
+  if (lines.every((line) => wordsOf(line).length === 0)) return undefined
+  const wording = unconfirmed(rule, matcher, known)
+  if (wording === undefined) return undefined
+  const parts = lines.map(wordsOf).filter((words) => words.length > 0)
   const words = parts.flat()
   if (words.some((word) => negations.has(word))) return wording
   // Two names can make a new statement: "fire" and "room 3" must not account for "FIRE, test room 3".
