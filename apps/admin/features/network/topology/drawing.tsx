@@ -196,7 +196,11 @@ function Card({ node, caption, scene, onSelect, onMove }: CardProps) {
   const shared = {
     className: css.card,
     'data-look': look,
-    'aria-label': `${node.name}, ${midSentence(role)}: ${text}`,
+    // The label has the card's words in their visible order, for voice control.
+    'aria-label':
+      look === 'ok'
+        ? `${node.name}, ${midSentence(role)}: ${text}`
+        : `${node.name}: ${text}, ${midSentence(role)}`,
     title: `${node.name}: ${text}`,
     style: { left: x - card.width / 2, top: y - card.height / 2, width: card.width, height: card.height },
     children: (
