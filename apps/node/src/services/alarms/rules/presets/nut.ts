@@ -16,6 +16,9 @@ const aboutHost = (phrase: string): Pick<PresetRule, 'when'> => ({
 /** upsmon logs a failure at every poll, and "is unavailable" every 5 minutes. */
 const communicationFailures = [['Poll UPS', 'failed'], ['connect failed'], ['is unavailable']]
 
+/** upsmon logs the same fault at several levels in turn, which must not count as a rise. */
+const communication = { priority: 'high', level: 2 } as const
+
 export const nut: Preset = {
   name: 'nut',
   title: 'Network UPS Tools',
@@ -30,13 +33,13 @@ export const nut: Preset = {
     {
       ...aboutUps('communication', 'Communications with UPS', 'lost'),
       ...reported.asBeginning,
-      priority: 'high',
+      ...communication,
     },
     ...communicationFailures.map(
       (phrases): PresetRule => ({
         ...aboutUps('communication', ...phrases),
         ...reported.asRepeat,
-        priority: 'high',
+        ...communication,
       }),
     ),
     { ...aboutUps('communication', 'Communications with UPS', 'established'), do: 'clear' },
