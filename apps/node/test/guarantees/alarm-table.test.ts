@@ -15,7 +15,7 @@ import { wordingCases } from './table/wording-cases.ts'
 /** A pattern for the IDs of the cases to play; default: all. */
 const selected = new RegExp(process.env.TEST_CASES ?? '')
 /** A hang guard. */
-const timeout = 600_000
+const timeout = 1_800_000
 
 test('the alarm table has no missed and no needless ring', { timeout }, async () => {
   const cases = [

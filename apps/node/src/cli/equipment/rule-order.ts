@@ -16,7 +16,8 @@ type Step =
   /** Stands for the rules of these presets that apply to every source. */
   | { origin: 'format'; presets: string[] }
 
-const logStep: Step = { origin: 'default', when: { maxSeverity: 'low' }, do: 'ignore' }
+/** Only syslog below warning gets this far. */
+const logStep: Step = { origin: 'default', when: {}, do: 'ignore' }
 
 export const stepsOfPreset = ({ name, rules }: Preset): Step[] =>
   rules.map((rule, index) => ({ origin: 'preset', preset: name, position: index + 1, ...rule }))
@@ -26,10 +27,11 @@ export function decisionOrder(
   known: readonly Preset[],
 ): Step[] {
   const formats = known.filter((preset) => preset.rules.some((rule) => rule.always && rule.do !== 'ring'))
+  const ignoresLow = isLogSource({ isLog, alarmRule })
   const alarmSteps = (alarmRule ? [alarmRule] : []).map(
     ({ ack, minPriority, keepsPriority }): Step => ({
       origin: 'alarm-rule',
-      when: minPriority === 'normal' ? {} : { minSeverity: minPriority },
+      when: minPriority === 'normal' && !ignoresLow ? {} : { minSeverity: minPriority },
       do: 'ring',
       ack,
       ...(!keepsPriority && { priority: 'urgent' }),
@@ -41,14 +43,15 @@ export function decisionOrder(
     { origin: 'format', presets: formats.map(({ name }) => name) },
     { origin: 'sender', do: 'clear' },
     { origin: 'sender', do: 'ring' },
-    ...(isLogSource({ isLog, alarmRule }) ? [logStep] : []),
     ...alarmSteps,
-    { origin: 'default', when: {}, do: 'post' },
+    { origin: 'default', when: ignoresLow ? { minSeverity: 'normal' } : {}, do: 'post' },
+    ...(ignoresLow ? [logStep] : []),
   ]
 }
 
 function stepCondition(step: Step): string {
   if (step.origin === 'format') return 'a known format says that it is no active fault'
+  if (step === logStep) return 'syslog below warning'
   if ('when' in step) return conditionText(step.when)
   return step.do === 'clear' ? 'the sender marks it as an all-clear' : 'the sender asks for acknowledgement'
 }
