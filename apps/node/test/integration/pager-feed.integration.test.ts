@@ -262,7 +262,9 @@ test('another node limits and clears the chat on a phone; an alarm taken at a si
   await eventually('read messages are cleared', () => chat().length === 0)
 
   const [site, client] = [await atSite.stream(), edge.node.sdk(node.owner)]
-  await client.send(channel, 'before the outage')
+  await client.send(channel, 'Gas leak', { alarmKey: 'gas', ack: slow })
+  await atSite.press(await site.until('Gas leak'))
+  await live.until(({ title = '' }) => title.startsWith('Taken'))
   await cutLink(edge)
   const stored = ['Taken', 'Open'].map((text) => client.send(channel, text, { ack: slow }))
   await atSite.press(await site.until('Taken'))

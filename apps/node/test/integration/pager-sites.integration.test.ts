@@ -94,6 +94,8 @@ test('it uses its owner’s language for forwarded and replicated channels, but 
   const stream = await phone.stream()
   const english = await new Phone(core, await bo.api.pagers.add.mutate({ name: 'Phone' })).stream()
 
+  await post('Wet', { channel: local, ack, alarmKey: 'tank' })
+  await phone.press(await stream.until('Wet'))
   await post('The spool is full.', { ack })
   const alarm = await stream.until(titled('Alarm von ', 'The spool is full.'))
   await english.until(titled('Alarm from ', 'The spool is full.'))
@@ -141,6 +143,10 @@ test('during an outage the site escalates to it, and afterwards it gets the miss
     undefined,
     ['pier'],
   ])
+  for (const alarmKey of ['tank', 'gas']) {
+    await post(`Fault of ${alarmKey}`, { ack, alarmKey })
+    await phone.press(await stream.until(`Fault of ${alarmKey}`))
+  }
   await post('Pump stopped', { ack })
   await post('Tank drained', { priority: 'normal', alarmKey: 'tank', allClear: true })
   await stream.until(titled('All clear', 'Tank drained'))

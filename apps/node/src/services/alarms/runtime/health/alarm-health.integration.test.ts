@@ -55,6 +55,11 @@ test('staff see overdue alarms and unreachable people, but no text and no hidden
 
   const networks = ['127.0.0.3']
   expect(await api.tokens.setNetworks.mutate({ program: 'ups', networks })).toMatchObject({ networks })
-  await api.tokens.create.mutate({ name: 'display', channels: [channel], can: ['read', 'device'], networks })
+  await api.tokens.create.mutate({
+    name: 'display',
+    channels: [channel],
+    can: ['read', 'device'],
+    networks: ['127.0.0.4'],
+  })
   await expect(api.tokens.setNetworks.mutate({ program: 'display', networks })).rejects.toThrow('cannot read')
 })
