@@ -133,7 +133,13 @@ test('it uses its owner’s language for forwarded and replicated channels, but 
 })
 
 test('during an outage the site escalates to it, and afterwards it gets the missed pages despite a restart', async () => {
-  const { api, edge, ann, chat, local, remote, post, phone } = await setUp()
+  const { core, api, edge, ann, chat, local, remote, post, phone } = await setUp()
+  // These faults are taken before the pager connects, so that they use none of its rings.
+  const taker = core.sdk(ann)
+  for (const alarmKey of ['tank', 'gas']) {
+    const { seq } = await post(`Fault of ${alarmKey}`, { ack, alarmKey })
+    await taker.perform({ t: 'acknowledge', channel: remote, seq })
+  }
   const stream = await phone.stream()
   const policy = await api.alarmPolicy.set.mutate({
     channel: local,
@@ -143,10 +149,6 @@ test('during an outage the site escalates to it, and afterwards it gets the miss
     undefined,
     ['pier'],
   ])
-  for (const alarmKey of ['tank', 'gas']) {
-    await post(`Fault of ${alarmKey}`, { ack, alarmKey })
-    await phone.press(await stream.until(`Fault of ${alarmKey}`))
-  }
   await post('Pump stopped', { ack })
   await post('Tank drained', { priority: 'normal', alarmKey: 'tank', allClear: true })
   await stream.until(titled('All clear', 'Tank drained'))
