@@ -140,6 +140,7 @@ test('during an outage the site escalates to it, and afterwards it gets the miss
     const { seq } = await post(`Fault of ${alarmKey}`, { ack, alarmKey })
     await taker.perform({ t: 'acknowledge', channel: remote, seq })
   }
+  await taker.close()
   const stream = await phone.stream()
   const policy = await api.alarmPolicy.set.mutate({
     channel: local,
