@@ -17,6 +17,7 @@ import { Alerts } from '../../../platform/alerts.ts'
 import { IndexedMap } from '../../../platform/indexed-map.ts'
 import { createLogger } from '../../../platform/logger.ts'
 import { Metrics } from '../../../platform/metrics.ts'
+import { isUnderKey } from '../../../state/alarms/alarm.ts'
 import { digestOf } from '../../../state/alarms/alarm-message.ts'
 import { messageKey, seqOf } from '../../../state/keys.ts'
 import { defaultSource } from '../../../state/source-table.ts'
@@ -154,7 +155,9 @@ export class TestFacility {
     const latestWithKey = (_: unknown, key: string) => latest(({ alarmKey }) => alarmKey === key)
     const openWithDigest = (_: unknown, wanted: string) => latest((_, digest) => digest === wanted)
     const unclearedWithKey = (origin: unknown, key: string) =>
-      log.flatMap(({ alarmKey }) => (alarmKey?.startsWith(key) && latestWithKey(origin, alarmKey)) || [])
+      log.flatMap(
+        ({ alarmKey }) => (alarmKey && isUnderKey(alarmKey, key) && latestWithKey(origin, alarmKey)) || [],
+      )
     const token = { id: 't_1', personId: 'p_1', createdAt: 1, expiresAt: clock.now() + tokenLifeMs }
     const sessions = new IndexedMap<typeof token>().set(token.id, token)
     const used: string[] = []
