@@ -184,7 +184,7 @@ test('an owner connects a webhook, and teaches it a rule from one of its inputs'
     await page.goto(`${node.url}/messages?view=alarms`)
     await expect(page.getByRole('button', { name: 'Confirm wording' })).toBeVisible()
     await page.goto(`${node.url}/messages?id=${channel.id}`)
-    await expect(page.getByText('New wording', { exact: true })).toBeVisible()
+    await expect(page.getByText('New wording: no rule covers this text.').first()).toBeVisible()
     await page.getByRole('button', { name: 'Confirm wording' }).click()
     await expect(page.getByText('The wording is confirmed')).toBeVisible()
     await post('Self-test of pump 2 passed')

@@ -61,5 +61,7 @@ test('staff see overdue alarms and unreachable people, but no text and no hidden
     can: ['read', 'device'],
     networks: ['127.0.0.4'],
   })
-  await expect(api.tokens.setNetworks.mutate({ program: 'display', networks })).rejects.toThrow('cannot read')
+  await expect(
+    api.tokens.setNetworks.mutate({ program: 'display', networks: ['127.0.0.5'] }),
+  ).rejects.toThrow('cannot read')
 })
