@@ -192,6 +192,15 @@ test('an owner connects a webhook, and teaches it a rule from one of its inputs'
     await expect(inputs.filter({ hasText: 'pump 2' })).toContainText('IgnoredRule 1')
   })
 
+  await rules.getByRole('button', { name: 'Actions' }).click()
+  await page.getByRole('menuitem', { name: 'Remove…' }).click()
+  await expect(preview).toContainText('1 example changes its result.6 inputs change their outcomes.')
+  await press('Remove')
+  await expect(page.getByText('This source has no rules of its own.')).toBeVisible()
+  await expect(inputs.filter({ hasText: 'Self-test 103' })).toContainText('IgnoredWould now be: Alarm')
+  // Its open alarms would cover the owner's screen in the later tests.
+  await asOwner(node, (call) => call('channels.archive', { id: channel.id }))
+
   await test.step('the proposed rules for a fault and its all-clear become a pair', async () => {
     await post('Pump 11 tripped')
     await post('Pump 11 running')
@@ -211,15 +220,6 @@ test('an owner connects a webhook, and teaches it a rule from one of its inputs'
     await press('Save rule')
     await expect(rules.getByRole('listitem').filter({ hasText: 'Pump 11 tripped' })).toHaveCount(2)
   })
-
-  await rules.getByRole('button', { name: 'Actions' }).click()
-  await page.getByRole('menuitem', { name: 'Remove…' }).click()
-  await expect(preview).toContainText('1 example changes its result.6 inputs change their outcomes.')
-  await press('Remove')
-  await expect(page.getByText('This source has no rules of its own.')).toBeVisible()
-  await expect(inputs.filter({ hasText: 'Self-test 103' })).toContainText('IgnoredWould now be: Alarm')
-  // Its open alarms would cover the owner's screen in the later tests.
-  await asOwner(node, (call) => call('channels.archive', { id: channel.id }))
 })
 
 test('a security officer exports a channel as a table', async ({ page, context, node }) => {

@@ -111,11 +111,13 @@ export function newWordingOf(
   known: Knowledge,
   name: string | undefined,
 ): Wording | undefined {
-  const lines = matcher.partsBeside(rule)
-  if (lines.every((line) => wordsOf(line).length === 0)) return undefined
   const wording = unconfirmed(rule, matcher, known)
   if (wording === undefined) return undefined
-  const parts = lines.map(wordsOf).filter((words) => words.length > 0)
+  const parts = matcher
+    .partsBeside(rule)
+    .map(wordsOf)
+    .filter((words) => words.length > 0)
+  if (parts.length === 0) return undefined
   const words = parts.flat()
   if (words.some((word) => negations.has(word))) return wording
   // Two names can make a new statement: "fire" and "room 3" must not account for "FIRE, test room 3".
