@@ -38,7 +38,7 @@ export function notifies(
   const thread = entry.data?.thread
   const isAddressed = isDirect || isMentioned || thread?.participants.includes(personId) === true
   if (level === 'none' || (!isAddressed && (level === 'mentions' || thread !== undefined))) return false
-  // The author asks for whoever is on duty, and cannot know that person's quiet hours.
+  // The author addresses a role, and cannot know its holder's quiet hours.
   if (entry.data?.mentions?.holders?.includes(personId)) return true
   return !quietHours || !isQuiet(quietHours, now)
 }

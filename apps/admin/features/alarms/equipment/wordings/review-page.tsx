@@ -19,8 +19,8 @@ import { sourceRulesHelp } from '../../../../lib/help.ts'
 import { paths } from '../../../../lib/paths.ts'
 import { useAllowed } from '../../../../session/use-session.ts'
 import { confirmedEffect } from '../rules/rule-text.ts'
-import css from '../source/source.module.css'
 import { confirmWordings, refreshWordings } from './set-wordings.ts'
+import { wordingColumn } from './wording-column.tsx'
 
 /** The node reads weeks of messages for a review, so it must not repeat that for each new message. */
 const refreshMs = 10 * 60_000
@@ -60,16 +60,7 @@ export function ReviewNotice() {
 }
 
 const columns: Column<Row>[] = [
-  {
-    key: 'text',
-    title: t`Wording`,
-    modifier: 'breakWord',
-    cell: ({ text }) => (
-      <div className={css.text} dir="auto">
-        {text}
-      </div>
-    ),
-  },
+  wordingColumn,
   {
     key: 'source',
     title: t({ message: 'Source', context: 'of alarms' }),

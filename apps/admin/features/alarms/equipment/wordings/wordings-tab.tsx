@@ -14,6 +14,7 @@ import { Section } from '../source/section.tsx'
 import css from '../source/source.module.css'
 import type { SourceProps } from '../source/source.ts'
 import { refreshWordings } from './set-wordings.ts'
+import { wordingColumn } from './wording-column.tsx'
 
 export function WordingsTab({ view }: SourceProps) {
   const may = useAllowed()
@@ -24,16 +25,7 @@ export function WordingsTab({ view }: SourceProps) {
     onSuccess: refreshWordings,
   })
   const columns: Column<WordingView>[] = [
-    {
-      key: 'text',
-      title: t`Wording`,
-      modifier: 'breakWord',
-      cell: ({ text }) => (
-        <div className={css.text} dir="auto">
-          {text}
-        </div>
-      ),
-    },
+    wordingColumn,
     {
       key: 'rule',
       title: t`Rule`,

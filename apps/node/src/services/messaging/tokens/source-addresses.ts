@@ -14,7 +14,7 @@ interface Device {
 
 /**
  * A node attributes an address to 1 source, so a second source there would never receive an alarm. Sources at different sites may have
- * the same private address, because each edge node accepts only its own. A suspended or revoked source gives way to a new one.
+ * the same private address, because each edge node accepts only its own. A new source may use a suspended or revoked one's address.
  * @throws HoldfastError `conflict`
  */
 export function demandFreeAddresses(directory: Directory, { id, networks, channels }: Device): void {
