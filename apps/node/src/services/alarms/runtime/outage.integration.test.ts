@@ -58,7 +58,7 @@ test('alarms are raised, escalated and answered wholly during an outage, across 
   send('False alarm', { ack })
   const mistake = await nextAlarm(sender, ({ text }) => text === 'False alarm')
   perform(sender, 'remind', mistake)
-  expect(await nextRing(recipient)).toMatchObject({ id: mistake.id })
+  expect(await nextRing(recipient, 'False alarm')).toMatchObject({ id: mistake.id })
   perform(sender, 'cancelAlarm', mistake)
   await nextAlarm(recipient, ({ closed }) => closed?.reason === 'cancelled')
   send('Gas leak', { ack: { ...ack, withinMs: 2000 } })
@@ -68,7 +68,7 @@ test('alarms are raised, escalated and answered wholly during an outage, across 
   await expect.poll(() => openAt(edge, chief)).toHaveLength(2)
   expect(await openAt(edge, ben)).toMatchObject([{ text: 'Gas leak', seq: 0, step: 2, remainingMs: 0 }])
   const returned = await edge.node.connect(ben)
-  const leak = await nextRing(returned)
+  const leak = await nextRing(returned, 'Gas leak')
   perform(returned, 'acknowledge', leak)
   await nextAlarm(returned, ({ closed }) => closed?.reason === 'acknowledged')
   const { recipients } = await edge.node

@@ -24,8 +24,10 @@ export async function messageCounts(node: TestNode, person: Person, channels: re
 export const nextAlarm = async (client: RawClient, matches: (alarm: AlarmView) => boolean) =>
   (await client.next('alarm', ({ alarm }) => matches(alarm))).alarm
 
-export const nextRing = async (client: RawClient) =>
-  (await client.next('alarm', ({ ring }) => ring === true)).alarm
+/** With several alarms, name the text: the order of their rings depends on when the client connected. */
+export const nextRing = async (client: RawClient, text?: string) =>
+  (await client.next('alarm', ({ ring, alarm }) => ring === true && alarm.text === (text ?? alarm.text)))
+    .alarm
 
 /** Addresses a queued alarm by its sender and client ID. */
 export function perform(client: RawClient, t: string, { channel, seq, from, id }: AlarmView): void {
