@@ -20,8 +20,7 @@ export interface ConversationFramesOptions {
   typing: Pick<Typing, 'tell'>
   /** Hears what clients had that is not here; null at an edge node, where the core judges that. */
   lost: Pick<LostEntries, 'heard'> | null
-  /** Worker processes and gateways have none. */
-  spool?: AlarmSpool | undefined
+  spool: AlarmSpool
 }
 
 /** Frames about messages: to calls of the service, and the answers back to frames. */
@@ -54,12 +53,12 @@ export class ConversationFrames {
       if (isRefused) return
       isRefused = true
       // An alarm rings even if its sender has left, or an earlier message holds it up.
-      const spooled = sending ? spool?.keep(sending, error) : null
+      const spooled = sending ? spool.keep(sending, error) : null
       if (connection.closed) return
       connection.order?.refused(id, error)
       gateway.replies.fail(connection, spooled ?? error, id, spooled ? { spooled: true } : {})
     }
-    const endWatch = sending ? spool?.watch(sending, refuse) : null
+    const endWatch = sending ? spool.watch(sending, refuse) : null
     try {
       connection.order?.admit(id)
       if (connection.inflight >= limits.inflightSends) throw tooManyWrites()

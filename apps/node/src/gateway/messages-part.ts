@@ -16,7 +16,7 @@ interface MessagesOptions
 export function messagesPart(
   { gateway, conversations, messages, typing: peers, directory, clock }: MessagesOptions,
   lost: ConversationFramesOptions['lost'],
-  spool?: ConversationFramesOptions['spool'],
+  spool: ConversationFramesOptions['spool'],
 ): Part {
   const typing = new Typing({ peers, directory, fanOut: gateway.fanOut, clock })
   const { frames } = new ConversationFrames({ gateway, directory, conversations, typing, lost, spool })
@@ -24,6 +24,6 @@ export function messagesPart(
     name: 'messages',
     service: 'messaging',
     frames,
-    api: { messages: spool ? messages.withSpool(spool) : messages },
+    api: { messages: messages.withSpool(spool) },
   }
 }

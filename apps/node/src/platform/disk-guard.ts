@@ -82,10 +82,12 @@ export class DiskGuard {
   private async look(): Promise<void> {
     const before = this.level
     const space = await diskSpace(this.dataDir)
+    const hasBallast = await stat(this.ballast).catch(() => null)
     // A write has failed since, so this reading is out of date.
     if (this.level !== before) return
     this.space = space
-    this.enter(diskLevel(space, before))
+    // Another process of this node may have found the disk full and freed the reserve, which must not look like room.
+    this.enter(diskLevel(space, hasBallast ? before : 'full'))
     await this.keepBallast()
   }
 

@@ -19,6 +19,7 @@ import { Handovers } from '../services/alarms/duty/notices/handovers.ts'
 import { HeartbeatAlarms } from '../services/alarms/heartbeats/heartbeat-alarms.ts'
 import { warnOfInputs } from '../services/alarms/intake/input-ports.ts'
 import { siteIntake } from '../services/alarms/intake/site-intake.ts'
+import { delegatingSpool } from '../services/alarms/intake/spool/delegated-spool.ts'
 import { PagerFeed } from '../services/alarms/pagers/feed/pager-feed.ts'
 import { pagersPart } from '../services/alarms/pagers/pagers.ts'
 import { AlarmReportService } from '../services/alarms/report/alarm-report.ts'
@@ -173,7 +174,7 @@ export async function edge(
     peoplePart(shared),
     new ChannelsService(shared),
     new AlarmPolicyService(shared),
-    messagesPart(shared, null, alarms?.intake.clients),
+    messagesPart(shared, null, alarms?.intake.clients ?? delegatingSpool(shared)),
     new AlarmReportService(shared),
     new AlarmQueries(shared),
     new DutyService(shared),

@@ -89,6 +89,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     cluster: { material: new MemberKeys(folder).forPeers, isThere: (id) => cluster.attendance.isThere(id) },
     serve: (connection, remote) => web.serve(connection, remote),
     forwardPages: (link) => pagerFeed.forwarder.open(link),
+    takeDelegated: (payload, isProven) => intake.takeDelegated(payload, isProven),
   })
   const copies = copiesPart(shared, {
     renew: () => {

@@ -67,6 +67,7 @@ export function single(options: NodeRoleOptions): NodeRole & { role: Role } {
     files: files.forEdges,
     serve: (connection, remote) => web.serve(connection, remote),
     forwardPages: (link) => pagerFeed.forwarder.open(link),
+    takeDelegated: (payload, isProven) => intake.takeDelegated(payload, isProven),
   })
   const copies = copiesPart(shared, {
     renew: (by) => {
@@ -75,10 +76,10 @@ export function single(options: NodeRoleOptions): NodeRole & { role: Role } {
     },
     leave: null,
   })
-  const processes = processesPart(shared, copies)
   const pagerFeed = new PagerFeed(shared)
   const intake = new Intake({ ...shared, uploads: files.nodeUploads })
-  const { submitter, faults } = intake
+  const { submitter, faults, takeDelegated } = intake
+  const processes = processesPart({ ...shared, takeDelegated }, copies)
   const heartbeatAlarms = new HeartbeatAlarms({ ...shared, faults })
   const web: Web = new Web(shared, {
     pagerFeed,

@@ -11,6 +11,7 @@ import { Web } from '../http/web.ts'
 import { requestSocket } from '../log/worker/protocol.ts'
 import { WorkerLog } from '../log/worker/worker-log.ts'
 import { DutyService } from '../services/alarms/duty/duty-service.ts'
+import { delegatingSpool } from '../services/alarms/intake/spool/delegated-spool.ts'
 import { pagersPart } from '../services/alarms/pagers/pagers.ts'
 import { AlarmReportService } from '../services/alarms/report/alarm-report.ts'
 import { AlarmQueries } from '../services/alarms/runtime/alarm-queries.ts'
@@ -74,7 +75,8 @@ export function worker({ host, config, restart }: NodeRoleOptions, link: WebSock
     has('auth') && oidcPart(shared),
     has('identity') && peoplePart(shared),
     has('identity') && new TokensService(shared),
-    has('messaging') && messagesPart(shared, new LostEntries(core)),
+    has('messaging') && messagesPart(shared, new LostEntries(core), delegatingSpool(shared)),
+    has('messaging') && shared.unstored,
     has('messaging') && new AlarmReportService(shared),
     has('messaging') && new AlarmQueries(shared),
     has('messaging') && new DutyService(shared),

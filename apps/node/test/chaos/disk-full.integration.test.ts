@@ -5,11 +5,12 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { openDatabase } from '@holdfast/db'
 import { expect, test } from 'vitest'
+import { services } from '../../src/config/config.ts'
 import { makeRoomToStart } from '../../src/platform/disk-guard.ts'
 import { perform } from '../../src/services/alarms/runtime/runtime-fixture.ts'
 import { announce, ask, patch, upload } from '../file-client.ts'
 import { eventually, ownerName, startNode, testPassword } from '../harness.ts'
-import { holdfast } from '../node-process.ts'
+import { Daemon, holdfast } from '../node-process.ts'
 import { nextId } from '../raw-client.ts'
 import { Volume } from '../volume.ts'
 
@@ -42,6 +43,28 @@ test('the alert about a full disk rings, and can be acknowledged', async () => {
   await expect(
     anna.api.messages.post.mutate({ channel: target.channel, id: nextId(), text: 'On my way' }),
   ).rejects.toThrow('is full')
+})
+
+test('an alarm at a worker process rings while the disk is full, and is then stored once', async () => {
+  using volume = new Volume(mkdtempSync(join(tmpdir(), 'holdfast-disk-')), reserveVolumeMib)
+  const env = { HOLDFAST_SERVICES: services.filter((name) => name !== 'messaging').join() }
+  await using node = await startNode({ dataDir: volume.dataDir, env })
+  await using cleanup = new AsyncDisposableStack()
+  const worker = new Daemon(volume.dataDir, ['--port', '0'], { env: { HOLDFAST_SERVICES: 'messaging' } })
+  cleanup.defer(async () => void (await worker.end('SIGKILL')))
+  await worker.started()
+  const [anna, ben] = [await node.newPerson(), await node.newPerson()]
+  const channel = await node.newChannel([anna, ben])
+  const [sender, recipient] = [await node.connect(anna), await node.connect(ben)]
+  volume.fill(0)
+  await sender.next('notice', ({ code, level }) => code === 'disk' && level === 'alert')
+  const call = { t: 'send', channel, id: nextId(), body: 'Fire', ack: { withinMs: 600_000, from: 'any' } }
+  await eventually('the sender learns that it rings', async () => (await sender.refused(call)).spooled)
+  expect((await recipient.next('unstored')).alarms).toMatchObject([{ text: 'Fire', rings: true }])
+
+  volume.clear()
+  await recipient.next('unstored', ({ alarms }) => alarms.length === 0)
+  expect((await ben.api.alarms.list.query({})).alarms).toMatchObject([{ id: call.id, from: anna.id }])
 })
 
 test('a full disk refuses messages, keeps reads and logins, and all goes on once there is room', async () => {

@@ -396,7 +396,22 @@ test('without any quorum, a spooled alarm rings the readers of its channel until
   expect(await direct.press(polled)).toMatchObject({ status: 200 })
   expect((await direct.poll()).filter(isUnstored)).toEqual([])
 
+  // A gateway has no spool, and an ordinary message waits before the alarm. The client sends both again, as the chat does.
+  const nurse = await chatAt('gateway', 'ana')
+  const call = { t: 'send', channel, id: 'arrest', body: 'Cardiac arrest', ack }
+  await eventually('the gateway says that the alarm rings', async () => {
+    nurse.send({ t: 'send', channel, id: 'before', body: 'Coffee?' })
+    return (await nurse.refused(call)).spooled
+  })
+  const colleague = await RawClient.open(doors.get('hf2') ?? 0, ca)
+  onTestFinished(() => colleague.terminate())
+  await colleague.authenticate(token)
+  await colleague.next('unstored', ({ alarms }) =>
+    alarms.some(({ text, rings }) => text === call.body && rings),
+  )
+
   await heal()
+  await chat.next('entry', ({ id }) => id === call.id)
   for (const each of [chat, siteChat]) {
     await each.next('entry', ({ body }) => body.includes('Ammonia'))
     await each.next('unstored', (frame) => frame.alarms.length === 0)

@@ -19,6 +19,8 @@ export const features = {
   alarmReceipts: '0.6.0',
   /** Each listed address of a device has its own heartbeat. */
   addressHeartbeats: '0.6.0',
+  /** A core node spools the alarms of a gateway's clients. */
+  delegatedSpool: '0.6.0',
 } as const
 
 export type Feature = keyof typeof features

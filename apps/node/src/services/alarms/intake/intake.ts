@@ -37,7 +37,8 @@ import { MovedDevices } from './moved-devices.ts'
 import { NodeFaults } from './node-faults.ts'
 import type { Protocol, ProtocolIntake } from './protocol.ts'
 import { restoredInputsCheck } from './restored-inputs.ts'
-import { ClientAlarms, type ClientAlarmsOptions } from './spool/client-alarms.ts'
+import { ClientAlarms, type ClientAlarmsOptions, storeInOwnSpool } from './spool/client-alarms.ts'
+import { type TakeDelegated, takeDelegated } from './spool/delegated-spool.ts'
 import { Dispatcher } from './spool/dispatcher.ts'
 import { Spool } from './spool/spool.ts'
 import { SpoolAnnouncer, type SpoolAnnouncerOptions } from './spool/spool-announcer.ts'
@@ -117,6 +118,7 @@ export class Intake implements Part {
   readonly #drops: Drops
   readonly #moved: MovedDevices
   readonly #alerts: InputAlerts
+  readonly takeDelegated: TakeDelegated
   readonly #dispatcher: Dispatcher
   readonly #returns: AlarmPoster['returns']
   readonly #announcer: SpoolAnnouncer
@@ -174,7 +176,11 @@ export class Intake implements Part {
       inputs: this.inputs,
       known: this.known,
     })
-    this.clients = new ClientAlarms({ ...shared, spool, dispatcher: this.#dispatcher })
+    this.clients = new ClientAlarms({
+      ...shared,
+      store: storeInOwnSpool({ ...shared, spool, dispatcher: this.#dispatcher }),
+    })
+    this.takeDelegated = takeDelegated(this.clients, shared)
     this.#moved = new MovedDevices({
       journal: spool.journal,
       clock: options.clock,

@@ -2,7 +2,7 @@ import type { ErrorCode, HoldfastError } from '@holdfast/api/contract/errors'
 import { jobStatusSchema } from '@holdfast/api/contract/jobs'
 import type { WebSocket } from 'ws'
 import type { Service } from '../../../config/config.ts'
-import { heartbeatsKind } from '../../../edge/link/protocol.ts'
+import { heartbeatsKind, unstoredKind } from '../../../edge/link/protocol.ts'
 import type { Log, Settle } from '../../../log/log.ts'
 import { encode, type FromWorker, type Outcome, type ToWorker } from '../../../log/worker/protocol.ts'
 import type { AlertCode } from '../../../platform/alert-codes.ts'
@@ -10,6 +10,9 @@ import { AlertSet, type Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { textOf } from '../../../platform/texts.ts'
 import type { Heartbeats } from '../../alarms/heartbeats/heartbeats.ts'
+import { clientAlarmKind, type TakeDelegated } from '../../alarms/intake/spool/delegated-spool.ts'
+import { emptyList, signatureOf } from '../../alarms/runtime/unstored/spool-list.ts'
+import type { UnstoredAlarms } from '../../alarms/runtime/unstored/unstored-alarms.ts'
 import type { Presence } from '../../devices/presence/presence.ts'
 import { presenceKind, presenceMessageSchema, typingKind } from '../../devices/presence/presence-peers.ts'
 import type { TypingPeers } from '../../network/edges/link/typing-peers.ts'
@@ -30,6 +33,8 @@ export interface ProcessLinkOptions {
   loads: Loads
   heartbeats: Pick<Heartbeats, 'exchange' | 'interrupted'>
   nodeJobs: Pick<NodeJobs, 'workers'>
+  unstored: Pick<UnstoredAlarms, 'follow'>
+  takeDelegated: TakeDelegated
   /** Somebody there may be a copy of this node. */
   onCopy: (address: string, port: number) => void
   onReady: () => void
@@ -46,6 +51,7 @@ export class ProcessLink {
   /** Whether it hears of every commit. */
   #hasBegun = false
   #outcomes: Outcome[] = []
+  #unfollow = (): void => {}
 
   constructor(options: ProcessLinkOptions) {
     this.#o = options
@@ -64,6 +70,7 @@ export class ProcessLink {
       typing.edges.set(this.#name, (kind, payload) => this.#say({ t: 'tell', kind, payload }))
     } else if (message.t === 'ready') {
       this.isReady = true
+      if (this.services.includes('messaging')) this.#followUnstored()
       onReady()
     } else if (message.t === 'propose')
       for (const [n, command, who] of message.commands) this.#propose(command, this.#settle(n), who)
@@ -76,6 +83,8 @@ export class ProcessLink {
       this.#o.loads.heard(this.#name, message.payload)
     else if (message.t === 'tell' && message.kind === heartbeatsKind)
       this.#o.heartbeats.exchange.fromWorker(message.payload)
+    else if (message.t === 'tell' && message.kind === clientAlarmKind)
+      this.#o.takeDelegated(message.payload, () => true)
     else if (message.t === 'tell' && message.kind === jobsKind)
       this.#o.nodeJobs.workers.set(this.#name, jobStatusSchema.array().parse(message.payload))
     else if (message.t === 'tell') {
@@ -99,6 +108,16 @@ export class ProcessLink {
     this.#o.typing.edges.delete(this.#name)
     this.#o.nodeJobs.workers.delete(this.#name)
     this.#raised.replace([])
+    this.#unfollow()
+  }
+
+  #followUnstored(): void {
+    let latest = signatureOf(emptyList)
+    this.#unfollow = this.#o.unstored.follow((payload) => {
+      const signature = signatureOf(payload)
+      if (signature !== latest) this.#say({ t: 'tell', kind: unstoredKind, payload })
+      latest = signature
+    })
   }
 
   #propose(command: string, settle: Settle, who: string | undefined): void {

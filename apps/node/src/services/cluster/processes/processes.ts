@@ -34,7 +34,17 @@ const backWithinMs: Record<number, number> = {
 export interface ProcessesOptions
   extends Pick<
     ProcessLinkOptions,
-    'log' | 'clock' | 'presence' | 'typing' | 'alerts' | 'onCopy' | 'loads' | 'nodeJobs' | 'heartbeats'
+    | 'log'
+    | 'clock'
+    | 'presence'
+    | 'typing'
+    | 'alerts'
+    | 'onCopy'
+    | 'loads'
+    | 'nodeJobs'
+    | 'heartbeats'
+    | 'unstored'
+    | 'takeDelegated'
   > {
   dataDir: string
   /** Services that this process leaves to others. */

@@ -31,10 +31,23 @@ const outageCodes: ReadonlySet<ErrorCode> = new Set(['no-quorum', 'read-only', '
 export interface ClientAlarmsOptions extends OutageWatchOptions {
   directory: Directory
   conversations: Pick<Conversations, 'sentBefore'>
-  clock: Pick<Clock, 'monotonic' | 'now'>
+  /** @returns whether the message is known to be in a spool */
+  store(sending: Sending, refusal: HoldfastError): boolean
+}
+
+interface OwnSpoolOptions {
+  clock: Pick<Clock, 'now'>
   spool: Pick<Spool, 'has'>
   dispatcher: Pick<Dispatcher, 'add'>
 }
+
+export const storeInOwnSpool =
+  ({ clock, spool, dispatcher }: OwnSpoolOptions): ClientAlarmsOptions['store'] =>
+  (sending, refusal) => {
+    const alarm = recordOf(sending, clock.now())
+    if (!spool.has(alarm.id)) void dispatcher.add(alarm, null, true, refusal)
+    return spool.has(alarm.id)
+  }
 
 /** A client sends an all-clear again by itself. From a spool, it could end a later alarm. */
 const rings = (frame: SendFrame): boolean => isTimeCritical(frame) && !frame.allClear
@@ -51,14 +64,12 @@ export class ClientAlarms implements AlarmSpool {
   }
 
   keep(sending: Sending, refusal: HoldfastError): HoldfastError | null {
-    const { spool, dispatcher, clock } = this.#o
+    const { store, clock } = this.#o
     const { code, retryAfterMs } = refusal
     if (!outageCodes.has(code) || !this.#maySpool(sending)) return null
-    const alarm = recordOf(sending, clock.now())
-    if (!spool.has(alarm.id)) void dispatcher.add(alarm, null, true, refusal)
-    if (!spool.has(alarm.id)) return null
     if (sending.hasNewId)
       this.#newIds.set(contentOf(sending), { id: sending.frame.id, refusedAt: clock.monotonic() })
+    if (!store(sending, refusal)) return null
     const text = joinTexts([
       withoutChatAdvice(errorText(refusal)),
       msg`This message rings the people whom this node can reach, and will be stored later. Nobody can acknowledge it until then.`,

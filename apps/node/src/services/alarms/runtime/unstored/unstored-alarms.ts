@@ -112,6 +112,11 @@ export class UnstoredAlarms implements Part {
     return new Set(this.#merged.alarms.map(({ from }) => from))
   }
 
+  /** Whether a client's message is in some node's spool. */
+  hasMessage(personId: string, clientId: string): boolean {
+    return this.#merged.alarms.some(({ from, copy }) => from === personId && copy.id === clientId)
+  }
+
   readableBy(personNo: number): Omit<UnstoredFrame, 't'> {
     const isReadable = (channel: string) => mayRead(this.#o.directory.channels.get(channel), personNo)
     return {

@@ -14,11 +14,11 @@ export async function* returnQueueOfRemoved(
 ): AsyncGenerator<StateFrame> {
   for await (const frame of edgeFrames) {
     if (frame.t === 'show')
-      await forwardedWrites.show(frame).catch((error: Error) => {
+      await forwardedWrites.delegated.show(frame).catch((error: Error) => {
         // What they wrote stays where it is.
         if (!(error instanceof HoldfastError) || isForNow(error)) throw error
       })
-    if (frame.t === 'end') await forwardedWrites.end(frame.tokenHash)
+    if (frame.t === 'end') await forwardedWrites.delegated.end(frame.tokenHash)
     if (frame.t !== 'say') continue
     const answers: Answer[] = []
     for (const [n, command, writtenAt, proof = null, writer = null] of frame.said)

@@ -44,7 +44,7 @@ test.each([
       openDirect: async () => {},
       storeUndelivered: async () => {},
     })
-    await forwardedWrites.show({ tokenHash: '', proof: 'proof', nonce: '' })
+    await forwardedWrites.delegated.show({ tokenHash: '', proof: 'proof', nonce: '' })
     const changedAt = directory.people.get(anna)?.updatedAt ?? 0
     const say = () =>
       new Promise((resolve) => {
@@ -59,7 +59,7 @@ test.each([
       })
     expect(await say()).toBe('stored')
     expect(machine.control(command, { id: anna, ...payload })).toEqual({ value: null })
-    forwardedWrites.revalidate()
+    forwardedWrites.delegated.revalidate()
     expect(await say()).toBe('forbidden')
   },
 )
@@ -87,7 +87,7 @@ test('an edge node is not believed: no other command, no other channel, and noth
     openDirect: async () => {},
     storeUndelivered: async ({ id }) => void undelivered.push(id),
   })
-  await forwardedWrites.show({ tokenHash: '', proof: null, nonce: '' })
+  await forwardedWrites.delegated.show({ tokenHash: '', proof: null, nonce: '' })
   const say = (command: unknown, session?: string | null) =>
     new Promise((resolve, reject) => {
       const writer =
@@ -152,7 +152,7 @@ test("a pager's credential authorizes only acknowledgements, and only while the 
     openDirect: async () => {},
     storeUndelivered: async () => {},
   })
-  await forwardedWrites.show({ tokenHash: 'c', proof: null, nonce: '' })
+  await forwardedWrites.delegated.show({ tokenHash: 'c', proof: null, nonce: '' })
   const say = (frame: OperationFrame) =>
     new Promise((resolve) => {
       const settled: Settled = (error) => resolve(error?.code ?? 'stored')
@@ -169,7 +169,7 @@ test("a pager's credential authorizes only acknowledgements, and only while the 
   expect(await say({ t: 'acknowledge', ...target })).toBe('stored')
   expect(await say({ t: 'delete', ...target })).toBe('unauthenticated')
   machine.control('device.revoke', { id: pager.id, reason: '' })
-  forwardedWrites.revalidate()
+  forwardedWrites.delegated.revalidate()
   expect(await say({ t: 'acknowledge', ...target })).toBe('unauthenticated')
 })
 
@@ -230,7 +230,7 @@ test("regression: a site's first duty notice to someone is stored although a set
     conversations: { perform: (_by, _frame, settled) => settled(null, { seq: 1 }, 0) },
     openDirect: async () => {
       machine.control('channel.direct', { id: channel, people: [program, peer], retentionDays: null })
-      forwardedWrites.revalidate()
+      forwardedWrites.delegated.revalidate()
     },
   })
   const id = `handover-${idOf('dr', 1)}-1-0000001-on`

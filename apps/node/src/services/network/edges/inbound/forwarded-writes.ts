@@ -4,20 +4,14 @@ import { dutyNoticeKind } from '@holdfast/api/contract/duty-notices'
 import { HoldfastError, isTransient, textOfError } from '@holdfast/api/contract/errors'
 import { heartbeatFailureKey } from '@holdfast/api/contract/heartbeats'
 import { operations } from '@holdfast/api/contract/operations'
-import { type SessionProof, unknownWriter, type Writer } from '../../../../edge/link/protocol.ts'
+import { unknownWriter, type Writer } from '../../../../edge/link/protocol.ts'
 import type { Log } from '../../../../log/log.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import { type LeftMessage, undeliveredContent } from '../../../../state/apply/undelivered.ts'
 import { asCommand } from '../../../../state/command-shape.ts'
 import { isMember } from '../../../../state/conversation.ts'
 import { directChannelId, findDirect } from '../../../../state/direct-pairs.ts'
-import type {
-  ChannelRecord,
-  DeviceRecord,
-  Directory,
-  PersonRecord,
-  SessionRecord,
-} from '../../../../state/directory.ts'
+import type { ChannelRecord, Directory, PersonRecord } from '../../../../state/directory.ts'
 import { retentionDaysOf } from '../../../../state/facility-settings.ts'
 import { silenceKeys } from '../../../../state/heartbeat-addresses.ts'
 import { isProvisional } from '../../../../state/keys.ts'
@@ -30,14 +24,13 @@ import {
   type Operation,
   operationOf,
 } from '../../../../state/operations/codec.ts'
-import { isPagerOperation, isPagerSession } from '../../../../state/pager-session.ts'
+import { isPagerOperation } from '../../../../state/pager-session.ts'
 import type { ReceiptRow } from '../../../../state/receipt-row.ts'
 import { hasRingingRule } from '../../../../state/site-alert-rules.ts'
-import { everyone } from '../../../identity/auth/revalidation.ts'
-import type { SessionGuard } from '../../../identity/auth/session-guard.ts'
-import type { Conversations, Participant, Settled } from '../../../messaging/messages/conversations.ts'
+import type { Conversations, Settled } from '../../../messaging/messages/conversations.ts'
 import { isPostingProgram } from '../../../messaging/tokens/site-programs.ts'
 import { forwarded } from '../link/edge-frames.ts'
+import { DelegatedSessions, type DelegatedSessionsOptions } from './delegated-sessions.ts'
 import { signedForms } from './signed-operation.ts'
 
 /** Between two tries to propose an entry that is refused for now. */
@@ -49,14 +42,9 @@ const dayMs = 86_400_000
 /** Whether the core may take the same entry later: nothing of it is decided. */
 export const isForNow = ({ code }: HoldfastError): boolean => isTransient(code) || code === 'disk-full'
 
-export interface ForwardedWritesOptions {
-  /** Number of the edge node. */
-  edge: number
-  remote: string
+export interface ForwardedWritesOptions extends DelegatedSessionsOptions {
   log: Pick<Log, 'admit'>
   clock: Pick<Clock, 'now'>
-  directory: Directory
-  sessions: SessionGuard
   conversations: Conversations
   /** Whether the edge gets a channel. */
   has: (channelNo: number) => boolean
@@ -66,12 +54,6 @@ export interface ForwardedWritesOptions {
   wasThere: (personId: string) => boolean
   /** The edge node was removed: nothing is stored, and everything set aside for who wrote it. */
   isRemoved?: true
-  /** It keeps nothing, so its people have to be told of a full disk. */
-  isGateway?: boolean
-  /** Records that a session was shown at the edge, which gets the session then. */
-  noteShown: (sessionId: string) => Promise<void>
-  /** Ends a session of somebody who has signed out at the edge. */
-  endSession: (session: SessionRecord) => Promise<void>
   /** Whether somebody has got back the entry with this id, whatever they did with it. */
   wasUndelivered: (personId: string, id: string) => boolean
   /** Name of an entry, as `entryNameSql` gives it; undefined: there is none. */
@@ -96,87 +78,14 @@ interface Saying {
   meanwhile?: () => Promise<void>
 }
 
-interface DelegatedSession {
-  participant: Participant
-  /** What was shown of them at the edge, and whether it still holds. */
-  proofs: Map<string, () => boolean>
-  /** Devices among these, of sessions that only the edge knows: they have signed each entry. */
-  devices: Set<string>
-  /** Sessions of pagers among these, which authorize only acknowledgements. */
-  pagers: Set<string>
-}
-
-/**
- * For whom an edge node may speak. It is never believed: of each person it has to show what only their own client can have told it,
- * and what they write passes the checks that a client here would meet.
- */
+/** The writes of an edge node's users. They pass the checks that a client here would meet. */
 export class ForwardedWrites {
+  readonly delegated: DelegatedSessions
   readonly #o: ForwardedWritesOptions
-  readonly #delegatedSessions = new Map<number, DelegatedSession>()
 
   constructor(options: ForwardedWritesOptions) {
     this.#o = options
-  }
-
-  /** @throws HoldfastError why nobody can speak by what was shown */
-  async show({ tokenHash, proof, nonce }: Omit<SessionProof, 'personNo'>): Promise<void> {
-    const { sessions, noteShown, remote } = this.#o
-    let session: SessionRecord
-    try {
-      session = await sessions.find(tokenHash)
-    } catch (error) {
-      if (proof === null || !(error instanceof HoldfastError) || error.code !== 'session-ended') throw error
-      return this.#believeDevice(await sessions.deviceAtEdge({ proof, nonce }))
-    }
-    await noteShown(session.id)
-    if (isPagerSession(session)) return this.#believePager(session)
-    // The edge asks for the session first, to check the proof of its device.
-    if (session.deviceId !== null && proof === null) return
-    const caller = await sessions.authenticateAtEdge({ tokenHash, proof, nonce, remote })
-    const open = { ...caller, isChat: true }
-    this.#believe(caller.personId, caller.sessionId, () => sessions.judge(open) === null)
-  }
-
-  /** Somebody has signed out at the edge while its line was cut: it knows the hash of their token from nobody else. */
-  async end(tokenHash: string): Promise<void> {
-    const session = this.#o.directory.sessionsByHash.get(tokenHash)
-    if (session !== undefined) await this.#o.endSession(session)
-  }
-
-  #believeDevice({ id, personId }: DeviceRecord): void {
-    const { people, devices } = this.#o.directory
-    const changedAt = people.get(personId)?.updatedAt
-    const isGood = () =>
-      devices.get(id)?.status === 'approved' && people.get(personId)?.updatedAt === changedAt
-    this.#believe(personId, id, isGood).devices.add(id)
-  }
-
-  #believePager({ id, personId, deviceId }: SessionRecord): void {
-    const { people, devices } = this.#o.directory
-    const isGood = () =>
-      devices.get(deviceId ?? '')?.status === 'approved' && people.get(personId)?.status === 'active'
-    if (isGood()) this.#believe(personId, id, isGood).pagers.add(id)
-  }
-
-  #believe(personId: string, by: string, isGood: () => boolean): DelegatedSession {
-    const delegated = this.#sessionOf(personId)
-    delegated.proofs.set(by, isGood)
-    return delegated
-  }
-
-  #sessionOf(personId: string): DelegatedSession {
-    const personNo = this.#o.directory.people.get(personId)?.no ?? 0
-    const { edge, isGateway } = this.#o
-    // The log serves its lanes in turns, so a lane per person would shuffle the site's queue. A gateway has no queue.
-    const lane = isGateway ? undefined : `edge ${edge}`
-    const delegated = this.#delegatedSessions.get(personNo) ?? {
-      participant: { personNo, personId, ownRead: new Map(), closed: false, edge, lane },
-      proofs: new Map(),
-      devices: new Set(),
-      pagers: new Set(),
-    }
-    this.#delegatedSessions.set(personNo, delegated)
-    return delegated
+    this.delegated = new DelegatedSessions(options)
   }
 
   /** Whether an entry that is refused so stays undecided. */
@@ -184,24 +93,10 @@ export class ForwardedWrites {
     return this.#o.isGateway ? isTransient(error.code) : isForNow(error)
   }
 
-  /** Ids of the sessions that are in use at the edge. */
-  *open(): Iterable<string> {
-    for (const { proofs } of this.#delegatedSessions.values()) yield* proofs.keys()
-  }
-
-  /** Ends to speak for people who may not any more. */
-  revalidate(isAffected = everyone): void {
-    for (const [no, { proofs }] of this.#delegatedSessions) {
-      if (!isAffected({ personId: this.#o.directory.peopleByNo.get(no)?.id ?? '' })) continue
-      for (const [id, isGood] of proofs) if (!isGood()) proofs.delete(id)
-      if (proofs.size === 0) this.#delegatedSessions.delete(no)
-    }
-  }
-
   mark(receipts: readonly ReceiptRow[]): void {
     const { directory, conversations, has } = this.#o
     for (const [channelNo, personNo, delivered, read] of receipts) {
-      const delegated = this.#delegatedSessions.get(personNo)
+      const delegated = this.delegated.get(personNo)
       const channel = directory.channelsByNo.get(channelNo)
       if (delegated && channel && isMember(channel, personNo) && has(channelNo))
         conversations.mark(delegated.participant, { channel: channel.id, delivered, read })
@@ -264,7 +159,7 @@ export class ForwardedWrites {
     })
     if (!isProvisional(operation.channelNo) && !this.#o.has(operation.channelNo))
       throw new HoldfastError('forbidden', 'This edge node does not serve this channel.')
-    if (!this.#delegatedSessions.has(operation.personNo)) throw notHeard()
+    if (!this.delegated.get(operation.personNo)) throw notHeard()
     return operation.personNo
   }
 
@@ -291,7 +186,7 @@ export class ForwardedWrites {
         "The core was rolled back to a state in which this message's sender, session or channel does not exist.",
       )
     if (person === undefined || channelId === undefined) return false
-    const delegated = this.#delegatedSessions.get(personNo)
+    const delegated = this.delegated.get(personNo)
     const session = writer?.session ?? null
     const isOpen = session === null || delegated?.proofs.has(session) || (await this.#isOpen(session))
     const authorizes = (id: string) =>
@@ -303,7 +198,7 @@ export class ForwardedWrites {
       (isAlarm(operation, person) || isOfAlarmProgram(operation)) &&
       sessions.admitsAlarms(person)
     ) {
-      this.#sessionOf(person.id)
+      this.delegated.sessionOf(person.id)
       return false
     }
     const isAlert =
@@ -311,7 +206,7 @@ export class ForwardedWrites {
     if (isAlert && (this.#o.isGateway || !hasRingingRule(directory, channelNo)))
       throw new HoldfastError('forbidden', 'No delivery rule lets this edge node ring in this channel.')
     if (isValid && (isAlert || isHeartbeatAlarm(operation, person, directory))) {
-      this.#sessionOf(person.id)
+      this.delegated.sessionOf(person.id)
       return false
     }
     // The site has let them in by the password that it knew.
@@ -320,7 +215,7 @@ export class ForwardedWrites {
         const nonce = await writtenDigest(frameOf(signed, writer?.channel ?? channelId))
         const device = await sessions.deviceAtEdge({ proof, nonce, isOfEntry: true }).catch(() => null)
         if (device?.personId === person.id) {
-          this.#believeDevice(device)
+          this.delegated.believeDevice(device)
           return true
         }
       }
@@ -360,7 +255,7 @@ export class ForwardedWrites {
   ): void {
     const { directory, conversations, log, clock, has, wasUndelivered } = this.#o
     const { personNo, clientId: id, target } = operation
-    const delegated = this.#delegatedSessions.get(personNo)
+    const delegated = this.delegated.get(personNo)
     const person = directory.peopleByNo.get(personNo)
     if (delegated === undefined || person === undefined) throw notHeard()
     if (this.#o.isRemoved)
@@ -426,7 +321,7 @@ export class ForwardedWrites {
     if (from === undefined) this.#o.onUnknown?.()
     if (from === undefined && writer !== null) return answer(new HoldfastError('conflict', unknownWriter))
     if (at === null || from === undefined || refusal.code === 'unauthenticated') return answer(refusal)
-    if (!this.#delegatedSessions.has(from.no) && !wasThere(from.id) && !isPostingProgram(from))
+    if (!this.delegated.get(from.no) && !wasThere(from.id) && !isPostingProgram(from))
       return answer(notHeard())
     const peer = writer?.peer
     const byId = writer ? directory.channels.get(writer.channel) : directory.channelsByNo.get(channelNo)

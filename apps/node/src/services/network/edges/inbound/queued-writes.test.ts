@@ -63,7 +63,7 @@ async function startSite() {
     storeUndelivered: async (message) => void undelivered.push(message),
   })
   for (const no of [anna, ben])
-    await forwardedWrites.show({ tokenHash: idOf('p', no), proof: null, nonce: '' })
+    await forwardedWrites.delegated.show({ tokenHash: idOf('p', no), proof: null, nonce: '' })
   const proposed: string[] = []
   const commit = async () => {
     await nextTurn()

@@ -4,6 +4,7 @@ import * as z from 'zod'
 import type { EdgeFrame } from '../../../../edge/link/protocol.ts'
 import { heartbeatsKind } from '../../../../edge/link/protocol.ts'
 import { parseJson } from '../../../../platform/parse-json.ts'
+import { clientAlarmKind } from '../../../alarms/intake/spool/delegated-spool.ts'
 import { timelineKind } from '../../../alarms/timeline/submission.ts'
 import { callKind } from '../../../cluster/nodes/call-protocol.ts'
 import { presenceKind, typingKind } from '../../../devices/presence/presence-peers.ts'
@@ -60,6 +61,7 @@ export const spoken = z.discriminatedUnion('t', [
       alertsChangedKind,
       heartbeatsKind,
       timelineKind,
+      clientAlarmKind,
     ]),
     payload: z.unknown(),
   }),

@@ -203,9 +203,10 @@ export class EdgeLink {
           meanwhile: () => this.#takeShown(),
         })
     else if (frame.t === 'marks') this.forwardedWrites.mark(frame.marks)
-    else if (frame.t === 'show') await this.#answerWith(frame.n, () => this.forwardedWrites.show(frame))
+    else if (frame.t === 'show')
+      await this.#answerWith(frame.n, () => this.forwardedWrites.delegated.show(frame))
     else if (frame.t === 'end')
-      await this.#answerWith(frame.n, () => this.forwardedWrites.end(frame.tokenHash))
+      await this.#answerWith(frame.n, () => this.forwardedWrites.delegated.end(frame.tokenHash))
     else if (frame.t === 'certify') await this.#answerWith(frame.n, () => this.#o.certify(frame))
     else if (frame.t === 'pager')
       await this.#answerWith(frame.n, async () => this.#o.pagers?.handle(frame.request))

@@ -80,6 +80,7 @@ export interface EdgeLinksOptions extends EdgeRegistryOptions, Pick<ReplicatorOp
   heartbeats: Pick<Heartbeats, 'exchange' | 'interrupted'>
   edgeAlerts: Pick<EdgeAlertChanges, 'heard'>
   timelineWriter: Parameters<typeof told>[0]['timelineWriter']
+  takeDelegated: Parameters<typeof told>[0]['takeDelegated']
   topology: Pick<Topology, 'follow' | 'unfollow' | 'heard'>
   alerts: Alerts
   logger: Logger
@@ -138,7 +139,7 @@ export class EdgeLinks implements Part {
     this.#relays = new RelayLinks({ ...options, authorities: () => this.#authorities() })
     const lines = () => [...this.#links.values()].map(({ line }) => line)
     const revalidate = (isAffected = everyone) => {
-      for (const { forwardedWrites } of lines()) forwardedWrites.revalidate(isAffected)
+      for (const { forwardedWrites } of lines()) forwardedWrites.delegated.revalidate(isAffected)
     }
     this.committed = {
       // The edges come back at once, and learn what both have in common.
@@ -204,7 +205,7 @@ export class EdgeLinks implements Part {
 
   /** Ids of the sessions that are in use at edge nodes which follow this node. */
   *openSessions(): Iterable<string> {
-    for (const { line } of this.#links.values()) yield* line.forwardedWrites.open()
+    for (const { line } of this.#links.values()) yield* line.forwardedWrites.delegated.open()
   }
 
   /**

@@ -2,6 +2,7 @@ import type { TellFrame } from '../../../../edge/link/protocol.ts'
 import { heartbeatsKind } from '../../../../edge/link/protocol.ts'
 import type { EdgeRecord } from '../../../../state/directory.ts'
 import type { Heartbeats } from '../../../alarms/heartbeats/heartbeats.ts'
+import { clientAlarmKind, type TakeDelegated } from '../../../alarms/intake/spool/delegated-spool.ts'
 import { type CoreSubmission, timelineKind } from '../../../alarms/timeline/submission.ts'
 import { callKind } from '../../../cluster/nodes/call-protocol.ts'
 import type { EdgeCalls } from '../../../cluster/nodes/edge-calls.ts'
@@ -23,12 +24,23 @@ interface Hearers {
   edgeAlerts: Pick<EdgeAlertChanges, 'heard'>
   edgeCalls: Pick<EdgeCalls, 'heard'>
   timelineWriter: { core: Pick<CoreSubmission, 'fromEdge'> }
+  takeDelegated: TakeDelegated
 }
 
-/** An edge node tells how it reaches the core nodes; who is there and who types, of people who have signed in there; a gateway its load. */
+/** An edge node tells how it reaches the core nodes; who is there and who types, of people who have signed in there; a gateway its load, and the alarms that it cannot store. */
 export function told(
-  { presence, typing, topology, loads, edgeCalls, edgeAlerts, heartbeats, timelineWriter }: Hearers,
-  { edge, line }: { edge: EdgeRecord; line: Pick<EdgeLink, 'follower' | 'tell'> },
+  {
+    presence,
+    typing,
+    topology,
+    loads,
+    edgeCalls,
+    edgeAlerts,
+    heartbeats,
+    timelineWriter,
+    takeDelegated,
+  }: Hearers,
+  { edge, line }: { edge: EdgeRecord; line: Pick<EdgeLink, 'follower' | 'forwardedWrites' | 'tell'> },
   { kind, payload }: Pick<TellFrame, 'kind' | 'payload'>,
 ): void {
   const { follower } = line
@@ -38,6 +50,8 @@ export function told(
   else if (kind === heartbeatsKind) heartbeats.exchange.fromEdge(edge.id, payload, (id) => follower.knows(id))
   else if (kind === timelineKind)
     timelineWriter.core.fromEdge(edge, payload, (answer) => line.tell(kind, answer))
+  else if (kind === clientAlarmKind)
+    takeDelegated(payload, (sender) => edge.isGateway && line.forwardedWrites.delegated.maySend(sender))
   else if (kind === loadKind) {
     if (edge.isGateway) loads.heard(edge.id, payload)
   } else if (kind === typingKind) {
