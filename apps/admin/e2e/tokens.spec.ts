@@ -217,8 +217,9 @@ test('an owner connects a webhook, and teaches it a rule from one of its inputs'
     await expect(preview.getByRole('listitem').filter({ hasText: 'running' }).first()).toContainText(
       'Fault: Pump 11 tripped',
     )
+    await expect(dialog).toContainText('Rule 1 becomes:Ring if the text contains “tripped” and “Pump”')
     await press('Save rule')
-    await expect(rules.getByRole('listitem').filter({ hasText: 'Pump 11 tripped' })).toHaveCount(2)
+    await expect(rules.getByRole('listitem').filter({ hasText: '{before} tripped' })).toHaveCount(2)
   })
 })
 

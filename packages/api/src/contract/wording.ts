@@ -46,9 +46,9 @@ export const betweenTimestamps = (text: string): string[] => text.split(timestam
 const hex = '[\\da-f]'
 /** Numbers that contain letters or a sign: hexadecimal, a UUID, a MAC address, "No. 3" and "+4". */
 const number = `\\b(?:0x${hex}+|${hex}{8}(?:-${hex}{4}){3}-${hex}{12}|${hex}{2}(?:[:\\-]${hex}{2}){5})\\b|\\bno\\. ?(?=\\d)|\\+(?=\\d)`
-/** A symbol counts as a word, because `≠` or `❌` can reverse a statement. So can `?`, and `!` before a word. */
+/** A symbol counts as a word, because `≠` or `❌` can reverse a statement. So can `?`, `!` before a word, and the dashes of a missing value. */
 const token = new RegExp(
-  `${number}|([[\\p{L}\\p{M}]--${unspacedLetter}]+|[^\\s\\p{P}\\p{N}\\p{Cf}\\p{Cc}]|[?？؟]|!(?=\\p{L}))`,
+  `${number}|([[\\p{L}\\p{M}]--${unspacedLetter}]+|[^\\s\\p{P}\\p{N}\\p{Cf}\\p{Cc}]|[?？؟]|!(?=\\p{L})|(?<!-)--[.,]?-)`,
   'gv',
 )
 
@@ -58,7 +58,7 @@ export function wordsOf(text: string): string[] {
   return Array.from(rest.matchAll(token), ([, word]) => word).filter((word) => word !== undefined)
 }
 
-const loneZero = /(?<![\p{L}\p{N}]|\d[.,:/-])0(?!\p{N}|[.,:/-]\d)/gu
+const loneZero = /(?<![\p{L}\p{N}]|\d[.,:/-])0(?:[.,]0{1,9})?(?!\p{N}|[.,:/-]\d)/gu
 
 /** The words, and each 0 that stands alone: "0 faults" says something else than "3 faults". */
 export const wordsAndZerosOf = (text: string): string[] =>

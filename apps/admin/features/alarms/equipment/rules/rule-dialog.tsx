@@ -2,6 +2,7 @@
 
 import type { SourceRulesView } from '@holdfast/api/contract/equipment'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { pairKeyOf } from '@holdfast/api/contract/rule-pair'
 import { proposeRule } from '@holdfast/api/contract/rule-proposal'
 import {
   type RuleAction,
@@ -27,13 +28,14 @@ import {
   formOf,
   hasKey,
   lacksKey,
-  pairKeyOf,
+  pairedRule,
   type RuleExample,
   type RuleForm,
   ruleSchema,
 } from './rule-form.ts'
 import { RuleSentence } from './rule-list.tsx'
 import { actionTitles, severityTitles } from './rule-text.ts'
+import { usePairing } from './use-pairing.ts'
 import { wideningOf } from './widening.ts'
 
 /** An existing rule by its index, or a new one that may start from an input or an example. */
@@ -105,11 +107,8 @@ export function RuleDialog({ program: { channels }, view, target, onClose }: Rul
     previousSeverity.current = proposedSeverity
   }, [proposedSeverity, getValues, setValue])
 
-  const ended = view.rules[current.ends - 1]
-  const pairKey = ended && current.action === 'clear' ? pairKeyOf(ended) : undefined
-  useEffect(() => {
-    if (pairKey !== undefined) setValue('key', pairKey)
-  }, [pairKey, setValue])
+  const ended = current.action === 'clear' ? view.rules[current.ends - 1] : undefined
+  usePairing(form, ended, example)
   const faultOptions = view.rules.flatMap((rule, at) =>
     rule.do === 'ring' ? { value: at + 1, label: `${formatNumber(at + 1)}. ${pairKeyOf(rule)}` } : [],
   )
@@ -182,7 +181,7 @@ export function RuleDialog({ program: { channels }, view, target, onClose }: Rul
             <SelectField
               field={form.field('ends')}
               label={t`Fault that it ends`}
-              help={t`This rule and the rule that rings get the same alarm key.`}
+              help={t`Both rules get the same alarm key, and leave out the measurements in their texts.`}
               options={[{ value: 0, label: t`Choose a rule that rings` }, ...faultOptions]}
             />
           )}
@@ -194,6 +193,12 @@ export function RuleDialog({ program: { channels }, view, target, onClose }: Rul
         {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls on a narrow screen */}
         <div className={`${css.stack} ${css.result}`} data-widened={widening.length > 0} tabIndex={0}>
           {draft && <RuleSentence rule={draft.rule} channels={channels} />}
+          {draft && ended && ended.key === undefined && (
+            <div>
+              <p className={css.detail}>{t`Rule ${{ position: formatNumber(current.ends) }} becomes:`}</p>
+              <RuleSentence rule={pairedRule(ended, draft.rule, example)} channels={channels} />
+            </div>
+          )}
           <div className={css.widening} aria-live="polite">
             {widening.length > 0 && (
               <Alert variant="warning" isInline component="p" title={t`This rule is wider than its example`}>

@@ -1,6 +1,7 @@
+import { pairKeyOf } from '@holdfast/api/contract/rule-pair'
 import type { SourceRule } from '@holdfast/api/contract/source-rules'
 import { expect, test } from 'vitest'
-import { changeOf, formOf, pairKeyOf, ruleSchema, withRule } from './rule-form.ts'
+import { changeOf, formOf, ruleSchema, withRule } from './rule-form.ts'
 import { ruleDetails, ruleSentence } from './rule-text.ts'
 
 const channel = 'c_00000000000000000000'
@@ -74,6 +75,16 @@ test('an all-clear gives its key to the rule whose fault it ends', () => {
   const rule: SourceRule = { when: { contains: ['Pump 11 running'] }, do: 'clear', key: pairKeyOf(rules[0]) }
   const changed = changeOf({ rules }, null, { rule, position: 1, ends: 1 }, null).rules
   expect(changed?.map(({ key }) => key)).toEqual(['Pump 11 tripped', 'Pump 11 tripped'])
+})
+
+test('the rule that rings takes the phrases of a proposed pair only with its key', () => {
+  const rules: SourceRule[] = [{ when: { contains: ['Pump 11 tripped'] }, do: 'ring' }]
+  const example = { text: 'Pump 11 running', body: 'Pump 11 running', severity: 'normal', fields: {} }
+  const ringing = (key) =>
+    changeOf({ rules }, null, { rule: { when: {}, do: 'clear', key }, position: 1, ends: 1 }, example)
+      .rules[1]
+  expect(ringing('{before} tripped').when.contains).toEqual(['tripped', 'Pump'])
+  expect(ringing('pump')).toEqual({ ...rules[0], key: 'pump' })
 })
 
 test('a rule is added or moved to its position', () => {

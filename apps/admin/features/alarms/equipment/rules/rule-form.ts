@@ -3,6 +3,7 @@
 import { formatDeadline } from '@holdfast/api/contract/duration'
 import type { InputView, SourceRulesView } from '@holdfast/api/contract/equipment'
 import type { Priority } from '@holdfast/api/contract/names'
+import { proposePair } from '@holdfast/api/contract/rule-pair'
 import {
   sourceRuleLimits as limits,
   type RuleAction,
@@ -163,9 +164,12 @@ export const ruleSchema = fields.transform((form, context): Draft => {
 /** Only a rule that rings or clears names a fault. */
 export const hasKey = (action: RuleAction): boolean => action === 'ring' || action === 'clear'
 
-/** The key for a rule that rings and the rule that clears it. */
-export const pairKeyOf = ({ key, when }: SourceRule): string =>
-  key ?? (when.contains?.[0] ?? when.fields?.[0]?.values[0] ?? 'fault').replaceAll(/[{}]/g, '')
+/** The rule that rings, once a new rule clears its fault. It takes the proposed phrases only together with the proposed key. */
+export function pairedRule(rule: SourceRule, { key }: SourceRule, example: RuleExample | null): SourceRule {
+  if (rule.key !== undefined || key === undefined) return rule
+  const pair = example && proposePair(rule, example)
+  return { ...rule, key, ...(pair?.key === key && { when: { ...rule.when, contains: pair.ring } }) }
+}
 
 /** Without a key of the rule or the sender, an all-clear ends nothing, or in MQTT every event of its topic. */
 export const lacksKey = (action: RuleAction, key: string | undefined, example: RuleExample | null): boolean =>
@@ -192,9 +196,7 @@ export function changeOf(
   example: RuleExample | null,
 ): RulesChange {
   const { rule, position, ends } = draft
-  const paired = rules.map((each, at) =>
-    at + 1 === ends && rule.key ? { ...each, key: each.key ?? rule.key } : each,
-  )
+  const paired = rules.map((each, at) => (at + 1 === ends ? pairedRule(each, rule, example) : each))
   const change = { rules: withRule(paired, index, draft) }
   const text = [example?.body.trim(), ...(example?.fileNames ?? [])]
     .join('\n')

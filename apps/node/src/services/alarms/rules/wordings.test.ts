@@ -46,6 +46,8 @@ test.for([
   [freezers, ['Freezer 3 alarm'], '❌ Freezer 3 OK', 'ring'],
   [freezers, ['Freezer 3 alarm'], 'Freezer 3 OK?', 'ring'],
   [freezers, ['Freezer 3 alarm'], 'Freezer 3 OK: 0', 'ring'],
+  ...['----', '--.-'].map((value) => [freezers, ['Freezer 3 alarm'], `Freezer 3 OK ${value}`, 'ring']),
+  [freezers, ['Freezer 3 alarm'], 'Freezer 3 -- OK', 'clear'],
   ...['0.5', '1.0', '1,0,1'].map((text) => [[rule('0', 'post')], [], text, 'ring']),
   [[rule('5', 'post')], [], '-5', 'ring'],
   [[rule('cancelled Room 12', 'clear', 'k')], [], 'cancelled Room 12/2', 'ring'],
