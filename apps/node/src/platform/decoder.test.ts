@@ -38,9 +38,9 @@ test.each<[Buffer, setting?: string | undefined, charset?: string]>([
   expect(read(bytes, setting, charset).notes).toEqual([expect.stringContaining('encoding setting')])
 })
 
-test('a stray byte damages only itself', () => {
+test('a stray byte damages only itself', async () => {
   const words = fc.string({ unit: 'grapheme' }).filter((text) => !/[\0\ufeff]/.test(text))
-  fc.assert(
+  await fc.assert(
     fc.property(words, fc.integer({ min: 0x80, max: 0xff }), words, (before, byte, after) => {
       const bytes = Buffer.concat([Buffer.from(before), Buffer.of(byte), Buffer.from(after)])
       expect(read(bytes).text).toBe(`${before}\ufffd${after}`)

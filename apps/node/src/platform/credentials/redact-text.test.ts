@@ -58,10 +58,10 @@ test('a field is judged like its line', () => {
   expect(redactField(['pwd=a1 Zone', '3'])).toEqual(['pwd=[redacted] Zone', '3'])
 })
 
-test('a password with a digit never survives its line, and the other lines stay whole', () => {
+test('a password with a digit never survives its line, and the other lines stay whole', async () => {
   const password = fc.stringMatching(/^[a-zA-Z]{0,8}\d[\w!$%+*]{5,12}$/)
   const form = fc.constantFrom('password: ', 'Passwort=', 'db_pwd = ', 'Wrong password: ', 'secret:')
-  fc.assert(
+  await fc.assert(
     fc.property(form, password, (name, value) => {
       expect(redactText(`Fire\n${name}${value}\nZone: 3`)).toBe(`Fire\n${name}[redacted]\nZone: 3`)
     }),

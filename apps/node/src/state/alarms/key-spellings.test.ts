@@ -6,12 +6,12 @@ import { prefixGlob, storedSpellings } from './key-spellings.ts'
 
 const key = fc.string({ unit: fc.constantFrom(...'aAäÄσςΣ1[*😀\uffee'), minLength: 1, maxLength: 3 })
 
-test('the skip scan and the pattern find the same spellings as a comparison of every key', () => {
+test('the skip scan and the pattern find the same spellings as a comparison of every key', async () => {
   const db = new Database(':memory:')
   onTestFinished(() => void db.close())
   const seek = db.prepare('SELECT min(value) FROM json_each(?) WHERE value >= ?').pluck()
   const glob = db.prepare('SELECT value FROM json_each(?) WHERE value GLOB ?').pluck()
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(key, { size: 'large' }), key, (keys, wanted) => {
       const stored = JSON.stringify(keys)
       const matching = keys.filter((each) => foldKey(each).startsWith(foldKey(wanted)))
