@@ -45,17 +45,20 @@ export const betweenTimestamps = (text: string): string[] => text.split(timestam
 
 const hex = '[\\da-f]'
 /** Numbers that contain letters or a sign: hexadecimal, a UUID, a MAC address, "No. 3" and "+4". */
-const number = `\\b(?:0x${hex}+|${hex}{8}(?:-${hex}{4}){3}-${hex}{12}|${hex}{2}(?:[:\\-]${hex}{2}){5})\\b|\\bno\\. ?(?=\\d)|\\+(?=\\d)`
+const number = new RegExp(
+  `\\b(?:0x${hex}+|${hex}{8}(?:-${hex}{4}){3}-${hex}{12}|${hex}{2}(?:[:\\-]${hex}{2}){5})\\b|\\bno\\. ?(?=\\d)|\\+(?=\\d)`,
+  'g',
+)
 /** A symbol counts as a word, because `≠` or `❌` can reverse a statement. So can `?`, `!` before a word, and the dashes of a missing value. */
 const token = new RegExp(
-  `${number}|([[\\p{L}\\p{M}]--${unspacedLetter}]+|[^\\s\\p{P}\\p{N}\\p{Cf}\\p{Cc}]|[?？؟]|!(?=\\p{L})|(?<!-)--[.,]?-)`,
+  `[[\\p{L}\\p{M}]--${unspacedLetter}]+|[^\\s\\p{P}\\p{N}\\p{Cf}\\p{Cc}]|[?？؟]|!(?=\\p{L})|(?<!-)--[.,]?-`,
   'gv',
 )
 
 /** The words of a text in order, without case. Two texts with the same words have the same wording. */
 export function wordsOf(text: string): string[] {
   const rest = foldCase(betweenTimestamps(tidy(text)).join(' '))
-  return Array.from(rest.matchAll(token), ([, word]) => word).filter((word) => word !== undefined)
+  return rest.replaceAll(number, ' ').match(token) ?? []
 }
 
 const loneZero = /(?<![\p{L}\p{N}]|\d[.,:/-])0(?:[.,]0{1,9})?(?!\p{N}|[.,:/-]\d)/gu
