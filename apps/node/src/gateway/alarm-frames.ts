@@ -131,6 +131,7 @@ const publicState = ({ alarm, text, earlierTexts, files, routing }: BoardAlarm):
     earlierTexts,
     routing.onDuty,
     routing.spared,
+    routing.needed && [...routing.needed],
     routing.silencedUntil,
     text,
     files.map(({ id }) => id),

@@ -79,9 +79,9 @@ export const isAwaited = (
 ): boolean => ack.rollCall === true || members.has(personNo)
 
 export const followsMembers = ({ ack, closed, state }: Alarm): boolean =>
-  (closed === null || state === 'cleared') && ack.from === 'any'
+  (closed === null || state === 'cleared') && (ack.from === 'any' || ack.eachRole === true)
 
-/** An unacknowledged alarm for anyone waits for the channel's current members. The others have a stored list. */
+/** An unacknowledged alarm for anyone, or for each duty role, waits for the channel's current members. The others have a stored list. */
 export const recipientsOf = (
   source: Pick<AlarmSource, 'recipients'>,
   directory: Directory,

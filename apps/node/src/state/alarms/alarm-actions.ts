@@ -27,7 +27,7 @@ import {
   reopenId,
   revisionId,
 } from './alarm.ts'
-import { askedMembers, audienceOf, isAwaited, recipientsOf } from './alarm-access.ts'
+import { askedMembers, audienceOf, followsMembers, isAwaited, recipientsOf } from './alarm-access.ts'
 import { hasPaused, nextState, stateOf } from './alarm-states.ts'
 import { afterRoleAnswer, unansweredRoles } from './role-answers.ts'
 
@@ -71,7 +71,7 @@ export abstract class AlarmActions {
     return alarm.closed !== null || (alarm.taken !== null && hasPassed)
   }
 
-  /** Also records a late acknowledgement. @returns false for a repeated one */
+  /** Also records a late acknowledgement. @returns false for a repeated one that answers for no further duty role */
   acknowledge(
     id: string,
     acknowledgement: Acknowledgement,
@@ -80,7 +80,9 @@ export abstract class AlarmActions {
     const alarm = this.store.get(id)
     if (alarm === undefined) return false
     const help = helpAfter(alarm, acknowledgement, answer)
-    const isNew = !this.store.hasAcknowledged(id, acknowledgement.personNo)
+    const isNew =
+      !this.store.hasAcknowledged(id, acknowledgement.personNo) ||
+      afterRoleAnswer(this.directory, alarm, acknowledgement, duty) !== alarm
     if (!isNew && help === alarm.help && !isEarliest(alarm, acknowledgement)) return false
     const reopens = help.length > 0 && isAnswerable(alarm)
     const answered = { ...alarm, help, closed: reopens ? null : alarm.closed }
@@ -127,7 +129,7 @@ export abstract class AlarmActions {
   close(id: string, reason: CloseReason, at: number, by: number | null): boolean {
     const alarm = this.store.get(id)
     if (alarm === undefined || alarm.closed !== null) return false
-    if (alarm.ack.from === 'any') this.addRecipients(alarm)
+    if (followsMembers(alarm)) this.addRecipients(alarm)
     this.update({ ...alarm, closed: { reason, at, by } }, 'closed')
     this.#reconcile(id, at, by)
     return true

@@ -181,7 +181,7 @@ export class PagerRegistry {
   /** Acknowledges, or performs `operation`, as the pager's owner. A site queues this during an outage. @throws HoldfastError */
   async acknowledge(
     pager: Pager,
-    alarm: PagerAnswer,
+    alarm: PagerAnswer & { isFurther?: boolean },
     operation?: PagerOperation,
   ): Promise<{ duplicate: boolean }> {
     const { directory, conversations } = this.#o
@@ -189,13 +189,13 @@ export class PagerRegistry {
     if (this.#records(deviceId) === null) throw revoked()
     // The site may have restarted since the pager last authenticated.
     this.#delegate(pager)
-    const { channel, from, id, shown, answer } = alarm
+    const { channel, from, id, shown, answer, isFurther } = alarm
     const stored = conversations.sentBefore(channel, directory.people.get(from)?.no ?? 0, id)
     const target = { channel, ...(stored === null ? { seq: 0, queued: { from, id } } : { seq: stored.seq }) }
-    // A site's outbox recognizes a repeat by this ID. The other buttons can change an alarm back and forth.
-    const clientId = answer
-      ? randomUUID()
-      : `ack-${hash('sha256', alarmId({ from, id: shown })).slice(0, 24)}`
+    // A site's outbox recognizes a repeat by this ID. The other buttons can change an alarm back and forth, and a further
+    // acknowledgement answers for a duty role that the owner has come to hold.
+    const clientId =
+      answer || isFurther ? randomUUID() : `ack-${hash('sha256', alarmId({ from, id: shown })).slice(0, 24)}`
     const reply = { shown, ...(isAnswer(answer) && answer && { answer }) }
     const frame: OperationFrame =
       operation?.t === 'silence'

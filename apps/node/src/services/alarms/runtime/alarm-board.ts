@@ -26,7 +26,7 @@ import { Agenda } from './agenda.ts'
 import type { AlarmAges } from './alarm-ages.ts'
 import { timersOf } from './alarm-deadlines.ts'
 import { Audiences } from './audiences.ts'
-import type { BoardAlarm } from './board-alarm.ts'
+import { type BoardAlarm, hasAnswered } from './board-alarm.ts'
 import { originalSilence } from './list/original-silence.ts'
 import { concernsAlarms, QueuedAlarms, type QueuedAlarmsOptions } from './queued-alarms.ts'
 import { reopenTime } from './reopening/reopen-time.ts'
@@ -171,8 +171,9 @@ export class AlarmBoard {
   }
 
   /** Includes queued acknowledgements, but only of the alarms in memory. */
-  hasAcknowledged(id: string, personNo: number): boolean {
-    return (this.#open.get(id) ?? this.#closed.peek(id))?.acknowledged.has(personNo) ?? false
+  hasAnswered(id: string, personNo: number): boolean {
+    const current = this.#open.get(id) ?? this.#closed.peek(id)
+    return current !== undefined && hasAnswered(current, personNo)
   }
 
   /** Replaces the reports that wait in spools. */
@@ -238,10 +239,10 @@ export class AlarmBoard {
   /** The fields of `viewFor` that may differ between users. */
   personalFields(current: BoardAlarm, personNo: number): PersonalFields | null {
     const { directory } = this.#o
-    const { alarm, recipients, acknowledged } = current
+    const { alarm, recipients } = current
     const access = this.mayReceive(current, personNo, () => recipients.has(personNo))
     if (access === null) return null
-    const answer = acknowledged.has(personNo) ? 'acknowledged' : 'waiting'
+    const answer = hasAnswered(current, personNo) ? 'acknowledged' : 'waiting'
     const own = {
       text: access === 'asked' && !isWaiting(alarm) ? '' : current.text,
       ...helpFields(directory, alarm, personNo),

@@ -225,6 +225,7 @@ export class AlarmQueries implements Part, AlarmsApi {
 
   #answerOf(alarm: Alarm, personNo: number): AlarmView['mine'] {
     if (!this.#recipientsOf(alarm).has(personNo)) return null
+    if (this.#routingOf(alarm).needed?.has(personNo)) return 'waiting'
     return this.#source.hasAcknowledged(alarm.id, personNo) ? 'acknowledged' : 'waiting'
   }
 

@@ -3,6 +3,7 @@ import { isReopened } from '../../../state/alarms/alarm.ts'
 import { isWaiting, ringsOnce } from '../../../state/alarms/alarm-states.ts'
 import type { AlarmBoard, BoardAlarm, BoardListener } from './alarm-board.ts'
 import { type AlarmRinger, repeatIntervalMs } from './alarm-ringer.ts'
+import { hasAnswered } from './board-alarm.ts'
 import { rings } from './routing/alarm-router.ts'
 
 export interface AlarmRepeatsOptions {
@@ -39,14 +40,17 @@ export class AlarmRepeats implements BoardListener {
       (previous.recipients !== recipients || previous.routing !== routing)
     ) {
       const added = [...recipients].filter(
-        (personNo) => !previous.recipients.has(personNo) || !rings(previous.routing, personNo),
+        (personNo) =>
+          !previous.recipients.has(personNo) ||
+          !rings(previous.routing, personNo) ||
+          hasAnswered(previous, personNo),
       )
       if (added.length > 0) ringer.remind(alarm.id, added)
     }
   }
 
-  acknowledged({ alarm }: BoardAlarm, personNo: number): void {
-    this.#o.ringer.end(alarm.id, [personNo])
+  acknowledged(current: BoardAlarm, personNo: number): void {
+    if (hasAnswered(current, personNo)) this.#o.ringer.end(current.alarm.id, [personNo])
   }
 
   /**
@@ -84,8 +88,8 @@ export class AlarmRepeats implements BoardListener {
   }
 }
 
-export const waitsFor = (
-  { alarm, recipients, acknowledged, routing }: BoardAlarm,
-  personNo: number,
-): boolean =>
-  isWaiting(alarm) && recipients.has(personNo) && !acknowledged.has(personNo) && rings(routing, personNo)
+export const waitsFor = (current: BoardAlarm, personNo: number): boolean =>
+  isWaiting(current.alarm) &&
+  current.recipients.has(personNo) &&
+  !hasAnswered(current, personNo) &&
+  rings(current.routing, personNo)

@@ -24,6 +24,10 @@ export interface BoardAlarm {
   readonly unstored?: Unstored
 }
 
+/** Whether the alarm has all that it needs from a user. An acknowledgement does not cover a duty role that they came to hold after it. */
+export const hasAnswered = ({ acknowledged, routing }: BoardAlarm, personNo: number): boolean =>
+  acknowledged.has(personNo) && !routing.needed?.has(personNo)
+
 export interface Unstored {
   /** At an edge node that does not replicate the channel: its name, and the users whose pagers the core lets it ring. */
   readonly forwarded: { name: string | null; readers: readonly number[] } | undefined

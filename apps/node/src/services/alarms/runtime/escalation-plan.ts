@@ -8,6 +8,7 @@ import type { Directory } from '../../../state/directory.ts'
 import type { AlarmAges } from './alarm-ages.ts'
 import type { BoardAlarm } from './alarm-board.ts'
 import { type Chain, helpTimer } from './alarm-deadlines.ts'
+import { hasAnswered } from './board-alarm.ts'
 
 export interface PlannedStep extends Pick<StoredStep, 'afterMs' | 'targets' | 'roles'> {
   /** 0, or the number of its repeat. */
@@ -87,10 +88,11 @@ export class EscalationPlan {
   }
 
   /** The recipients for whose answer the alarm still waits. */
-  *missing({ alarm, recipients, acknowledged }: BoardAlarm): Generator<number> {
+  *missing(current: BoardAlarm): Generator<number> {
+    const { alarm, recipients } = current
     const members = this.#membersOf(alarm.channelNo)
     for (const personNo of recipients)
-      if (isAwaited(alarm, members, personNo) && !acknowledged.has(personNo)) yield personNo
+      if (isAwaited(alarm, members, personNo) && !hasAnswered(current, personNo)) yield personNo
   }
 
   #membersOf(channelNo: number): Set<number> {

@@ -8,6 +8,7 @@ import { matches, subjectOf } from '../../../state/duty/silences.ts'
 import type { Presence } from '../../devices/presence/presence.ts'
 import type { Roster } from '../duty/roster.ts'
 import type { AlarmBoard, BoardAlarm, BoardListener } from '../runtime/alarm-board.ts'
+import { hasAnswered } from '../runtime/board-alarm.ts'
 import { rings } from '../runtime/routing/alarm-router.ts'
 import type { TimelineRecorder } from './recorder.ts'
 
@@ -80,9 +81,9 @@ export class RoutingWatch implements BoardListener {
     for (let examined = 0; examined < watchLimits.examined;) {
       const moment = this.#moments.shift()
       if (moment === undefined) return
-      const { alarm, recipients, acknowledged } = moment.current
+      const { alarm, recipients } = moment.current
       examined += recipients.size
-      const waiting = [...recipients].filter((personNo) => !acknowledged.has(personNo))
+      const waiting = [...recipients].filter((personNo) => !hasAnswered(moment.current, personNo))
       for (const [reason, people] of Map.groupBy(waiting, (personNo) => this.#skipReason(moment, personNo)))
         if (reason !== null) timeline.note(alarm.id, { event: 'skipped', reason }, moment.at, people)
     }

@@ -39,7 +39,7 @@ export interface PagerAlarmsOptions extends Pick<PagerActionsOptions, 'clock'> {
   timeline: Pick<TimelineRecorder, 'sent' | 'deferred'>
   liveAlarms: Pick<
     AlarmBoard,
-    'hasAcknowledged' | 'overlay' | 'open' | 'get' | 'mayReceive' | 'remainingMs' | 'silenceUnstored'
+    'hasAnswered' | 'overlay' | 'open' | 'get' | 'mayReceive' | 'remainingMs' | 'silenceUnstored'
   >
   unstored: Pick<UnstoredAlarms, 'omittedForPagersOf'>
   /** At an edge node: a user's open alarms in channels that it does not replicate. */
@@ -226,7 +226,7 @@ export class PagerAlarms {
     return (
       alarm.closed === null &&
       isAnnounced(alarm, entry.id) &&
-      this.#o.liveAlarms.hasAcknowledged(alarm.id, personNo)
+      this.#o.liveAlarms.hasAnswered(alarm.id, personNo)
     )
   }
 

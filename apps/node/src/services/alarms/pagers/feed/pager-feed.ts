@@ -213,7 +213,7 @@ export class PagerFeed implements Part {
     const needsHelp = alarm?.help.some(({ personNo }) => personNo === pager.personNo) ?? false
     const isUnchanged = answer.answer === undefined || needsHelp === (answer.answer === 'help')
     // A site's outbox accepts a replay without reporting it.
-    if (isAnswer(answer.answer) && isUnchanged && liveAlarms.hasAcknowledged(id, pager.personNo))
+    if (isAnswer(answer.answer) && isUnchanged && liveAlarms.hasAnswered(id, pager.personNo))
       return { duplicate: true }
     try {
       // During an outage, only the board knows of a queued correction. A request for help always counts.
@@ -226,7 +226,8 @@ export class PagerFeed implements Part {
           'conflict',
           'The alarm has changed. Read its current text and acknowledge that.',
         )
-      if (isAnswer(answer.answer)) return await this.registry.acknowledge(pager, answer)
+      const isFurther = liveAlarms.overlay.hasAcknowledged(id, pager.personNo)
+      if (isAnswer(answer.answer)) return await this.registry.acknowledge(pager, { ...answer, isFurther })
       const operation = this.#context.alarms.actions.operationOf(answer.answer, alarm, answer.shown)
       return operation ? await this.registry.acknowledge(pager, answer, operation) : { duplicate: true }
     } catch (error) {

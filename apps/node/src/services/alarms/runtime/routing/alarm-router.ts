@@ -5,6 +5,7 @@ import type { RemoteCore } from '../../../../data/standing.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import { type Alarm, revisionId } from '../../../../state/alarms/alarm.ts'
 import { isWaiting, ringsOnce } from '../../../../state/alarms/alarm-states.ts'
+import { hasAnsweredForRole } from '../../../../state/alarms/role-answers.ts'
 import type { Directory } from '../../../../state/directory.ts'
 import type { DutyRole } from '../../../../state/duty/roles.ts'
 import { matches, subjectOf } from '../../../../state/duty/silences.ts'
@@ -35,6 +36,8 @@ export interface Routing {
   readonly isHeard?: true
   /** Why it rings everyone instead of the people on duty, if the channel has any. */
   readonly fallback?: FallbackReason
+  /** With `ack.eachRole`: the people whose answer a role still needs, even if they have acknowledged the alarm before. */
+  readonly needed?: ReadonlySet<number> | undefined
 }
 
 export const everyone: Routing = { onDuty: null, silencedUntil: null }
@@ -47,6 +50,16 @@ const fallback = Object.fromEntries(
 
 export const rings = ({ onDuty, silencedUntil, isHeard, spared }: Routing, personNo: number): boolean =>
   !isHeard && silencedUntil === null && (onDuty?.includes(personNo) ?? personNo !== spared)
+
+/** @returns `previous` itself if nothing has changed */
+function withNeeded(routing: Routing, needed: Routing['needed'], previous: Routing | undefined): Routing {
+  const isSame = ({ needed: known }: Routing) =>
+    known && needed ? known.symmetricDifference(needed).size === 0 : known === needed
+  if (isSame(routing)) return routing
+  const continues =
+    routing.fallback && previous?.fallback === routing.fallback && previous.spared === routing.spared
+  return continues && isSame(previous) ? previous : { ...routing, needed }
+}
 
 export function routingFields(
   directory: Directory,
@@ -117,7 +130,8 @@ export class AlarmRouter {
     const before =
       previous === heard ? undefined : previous?.fallback ? fallback[previous.fallback] : previous
     const byDuty = this.#byDuty(current, { ...circumstances, previous: before })
-    const routing = byDuty.fallback ? this.#afterHandBack(current, circumstances, byDuty) : byDuty
+    const rung = byDuty.fallback ? this.#afterHandBack(current, circumstances, byDuty) : byDuty
+    const routing = withNeeded(rung, this.#needed(current), previous)
     const mayBeCleared = isWaiting(alarm) && (alarm.alarmKey !== null || ringsOnce(alarm))
     // An edge node receives an alarm before its text.
     const isReceived = () =>
@@ -143,9 +157,10 @@ export class AlarmRouter {
     if (onDuty !== null) {
       ends.push(ringsOnce(alarm) ? Infinity : remainingMs, unreachableSince + reconnectMs - clock.monotonic())
       ends.push((routing.unconfirmed?.[0]?.since ?? Infinity) + reconnectMs - clock.monotonic())
+    }
+    if (onDuty !== null || routing.needed !== undefined)
       for (const role of this.#rolesOf(current, directory.channelsByNo.get(alarm.channelNo)?.id ?? ''))
         ends.push(this.#dutyOf(role).until - clock.now())
-    }
     return Math.min(...ends)
   }
 
@@ -156,6 +171,16 @@ export class AlarmRouter {
       role: role.name,
       holders: this.#dutyOf(role).holders,
     }))
+  }
+
+  /** The holders of the unanswered roles. A role without a holder needs anybody who can still stand in (state/alarms/role-answers.ts). */
+  #needed(current: Routed): Routing['needed'] {
+    const { alarm, recipients, unstored } = current
+    if (!alarm.ack.eachRole || alarm.closed !== null || unstored) return undefined
+    const byRole = this.dutiesOf(current).map(({ holders }) => holders.filter((no) => recipients.has(no)))
+    const isVacant = byRole.some((holders) => holders.length === 0)
+    const standIns = isVacant ? [...recipients].filter((no) => !hasAnsweredForRole(alarm, no)) : []
+    return new Set([...byRole.flat(), ...standIns])
   }
 
   /** A handed-back alarm rings the others until its deadline, as long as 1 of them can be rung. */
