@@ -51,8 +51,8 @@ async function take(
   const channels = [...new Set([channel.id, ...ringsFirstIn])]
   const [role, openAlarms, takenAlarms] = await Promise.all([
     findRole(remote.api, id),
-    alarmsForAnyone(remote.api, channels, 'open'),
-    alarmsForAnyone(remote.api, channels, 'taken'),
+    alarmsToTakeOver(remote.api, channels, 'open'),
+    alarmsToTakeOver(remote.api, channels, 'taken'),
   ])
   if (forMs === undefined && nextShift(role, personId, await nodeNow())?.isImminent)
     note(
@@ -70,14 +70,15 @@ async function take(
   printAlarms('Taken but not cleared', takenAlarms)
 }
 
-async function alarmsForAnyone(
+/** An alarm for everyone asks people rather than roles, so it does not pass to the next holder. */
+export async function alarmsToTakeOver(
   api: Api,
   channels: readonly string[],
   state: 'open' | 'taken',
 ): Promise<AlarmView[]> {
   const found: AlarmView[] = []
   for (const channel of channels) found.push(...(await api.alarms.list.query({ channel, state })).alarms)
-  return found.filter(({ ack }) => ack.from === 'any')
+  return found.filter(({ ack }) => ack.from === 'any' || ack.eachRole)
 }
 
 function printAlarms(title: string, alarms: readonly AlarmView[]): void {

@@ -31,7 +31,7 @@ const helpPrefix = 'help:'
 export const helpItemId = (id: string): string => helpPrefix + id
 
 export interface PagerAlarmsOptions extends Pick<PagerActionsOptions, 'clock'> {
-  roster: Pick<Roster, 'silences'>
+  roster: Pick<Roster, 'holders' | 'roles' | 'silences'>
   directory: Directory
   db: Database.Database
   alarmFeed: AlarmFeed
@@ -282,7 +282,7 @@ export class PagerAlarms {
     if (current === undefined || current.routing.isHeard || rings(current.routing, personNo)) return undefined
     const { alarm, routing } = current
     if (routing.silencedUntil === alarm.fault?.delayedUntil) return say(msg`Delayed`)
-    if (routing.silencedUntil === null && alarm.fault?.roleAnswers)
+    if (routing.silencedUntil === null && this.#isRoleAnswered(alarm, personNo))
       return say(msg`Answered for your duty role`)
     if (routing.silencedUntil === null)
       return alarm.handedBack ? this.#items.handedBack(alarm.handedBack.personNo, say) : say(msg`Handed over`)
@@ -294,6 +294,13 @@ export class PagerAlarms {
         (each) => each.shelved && each.until === routing.silencedUntil && matches(each, subjectOf(silenced)),
       )
     return isShelved ? say(msg`Shelved`) : say(msg`In maintenance`)
+  }
+
+  /** Whether the user holds a role that has its answer. */
+  #isRoleAnswered(alarm: Alarm, personNo: number): boolean {
+    const { roster } = this.#o
+    const answered = roster.roles(Object.keys(alarm.fault?.roleAnswers ?? {}))
+    return roster.holders(answered).includes(personNo)
   }
 
   #mayRead(alarm: Alarm, personNo: number): boolean {

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest'
 import { idOf } from '../../../../state/machine-fixture.ts'
+import { Items } from '../../pagers/feed/items.ts'
+import { PagerAlarms } from '../../pagers/feed/pager-alarms.ts'
 import { anna, ben, cara, channel, hour, runtime, second, step } from '../jobs-fixture.ts'
 
 const other = idOf('dr', 2)
@@ -113,6 +115,18 @@ test('a holder who has joined the channel after the alarm is rung', async () => 
   expect(await rung()).toEqual([cara])
   answer(cara, alarm)
   expect(await after(0)).toEqual([])
+})
+
+test('a pager says that a role is answered only if it is, and otherwise that the alarm is handed over', async () => {
+  const { raise, answer, after, perform, node } = await team()
+  const items = new Items(node().directory, { dueAt: () => 0 })
+  const pagers = new PagerAlarms({ ...node(), liveAlarms: node().board, alarmFeed: node().ringer }, items)
+  answer(anna, raise({ eachRole: true }))
+  perform(cara, { t: 'takeDuty', role: other })
+  const [{ alarm }] = await after(0)
+  const [answered, relieved] = [anna, ben].map((personNo) => pagers.notices(alarm.id)(personNo).title)
+  expect(answered).toContain('Answered for your duty role')
+  expect(relieved).toContain('Handed over')
 })
 
 test('a member stands in for a role whose holder is unreachable', async () => {
