@@ -96,6 +96,8 @@ export const faultSchema = z.object({
   delayMs: z.int().min(1000).max(limits.ackDeadlineMs).optional(),
   /** A hash of the sender's own key, if a rule has given the fault another. */
   senderKey: z.string().max(64).optional(),
+  /** A rule has chosen the channel, so the all-clear follows the fault there. */
+  routed: z.literal(true).optional(),
   /** A rule would have quieted the report, if this wording had been confirmed for it. */
   newWording: z
     .object({ id: z.string().max(32), rule: z.string().max(32), text: z.string().max(400) })

@@ -17,9 +17,9 @@ import { Alerts } from '../../../platform/alerts.ts'
 import { IndexedMap } from '../../../platform/indexed-map.ts'
 import { createLogger } from '../../../platform/logger.ts'
 import { Metrics } from '../../../platform/metrics.ts'
-import { isUnderKey } from '../../../state/alarms/alarm.ts'
+import { isUnderKey, type Origin } from '../../../state/alarms/alarm.ts'
 import { digestOf } from '../../../state/alarms/alarm-message.ts'
-import { messageKey, seqOf } from '../../../state/keys.ts'
+import { channelNoOf, messageKey, seqOf } from '../../../state/keys.ts'
 import { defaultSource } from '../../../state/source-table.ts'
 import { TestClock } from '../../../trust/clock-fixture.ts'
 import { Budgets } from '../../messaging/budgets/budgets.ts'
@@ -56,6 +56,8 @@ export class TestFacility {
   taken = 0
   /** Staff have confirmed every wording. */
   confirmsAll = false
+  /** Each alarm has a row, from which a restarted node learns its fault, and belongs to its own channel. */
+  storesAlarms = false
   source: SourceSettings = { rules: [], presets: [], keysSpanTopics: false }
   readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-intake-'))
   rule: DeviceRule | null = null
@@ -106,10 +108,19 @@ export class TestFacility {
     )
     db.exec('CREATE TABLE alarm (id, channelNo, seq, senderNo, alarmKey, fault)')
     const insert = db.prepare('INSERT OR IGNORE INTO message VALUES (?, 1, ?, ?, ?, ?, 0, NULL)')
+    const insertAlarm = db.prepare('INSERT INTO alarm VALUES (?, ?, ?, 1, ?, ?)')
     let applied = 0
     const catchUp = () => {
       for (const { key, id, at, text, ...data } of log.slice(applied)) {
         insert.run(key, id, at, JSON.stringify(data), text)
+        if (this.storesAlarms && data.ack)
+          insertAlarm.run(
+            `p_1 ${id}`,
+            channelNoOf(key),
+            seqOf(key),
+            data.alarmKey,
+            JSON.stringify(data.fault),
+          )
         aheadMs = Math.max(aheadMs, data.aheadMs)
       }
       applied = log.length
@@ -152,9 +163,10 @@ export class TestFacility {
         ...{ closed: state === 'ringing' ? null : { at }, taken: state === 'taken' ? { at } : null },
       }
     }
-    const latestWithKey = (_: unknown, key: string) => latest(({ alarmKey }) => alarmKey === key)
+    const latestWithKey = ({ channelNo }: Origin, key: string) =>
+      latest((each) => each.alarmKey === key && (!this.storesAlarms || channelNoOf(each.key) === channelNo))
     const openWithDigest = (_: unknown, wanted: string) => latest((_, digest) => digest === wanted)
-    const unclearedWithKey = (origin: unknown, key: string) =>
+    const unclearedWithKey = (origin: Origin, key: string) =>
       log.flatMap(
         ({ alarmKey }) => (alarmKey && isUnderKey(alarmKey, key) && latestWithKey(origin, alarmKey)) || [],
       )

@@ -10,11 +10,13 @@ import type { PostedView } from '@holdfast/api/contract/messages'
 import type { Standing } from '../../../data/standing.ts'
 import { lru } from '../../../platform/lru.ts'
 import { newId } from '../../../platform/random.ts'
+import { stateOf } from '../../../state/alarms/alarm-states.ts'
 import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
 import { sourceOf } from '../../../state/sources.ts'
 import { type Decision, decide, outcomeOf, type Source } from '../rules/decide.ts'
 import type { InputLog } from '../rules/input-log.ts'
-import type { KnownFaults, SourceFaults } from '../rules/known-faults.ts'
+import { keyName } from '../rules/key-name.ts'
+import type { KnownFaults } from '../rules/known-faults.ts'
 import type { Report } from '../rules/report.ts'
 import {
   type Alarm,
@@ -32,6 +34,7 @@ import type { Drops } from './drops.ts'
 import { callerOf, changesNothing, type FieldContext } from './message-fields.ts'
 import { redactReport, redactSubmission } from './redact-report.ts'
 import { isAlarm } from './request-poster.ts'
+import { isAllClear, routeOf } from './route.ts'
 import { type SourceTraits, traitsOf } from './source-traits.ts'
 import type { Dispatcher } from './spool/dispatcher.ts'
 import { watchForOutage } from './spool/outage-watch.ts'
@@ -70,6 +73,14 @@ export interface Submission extends Omit<PostRequest, 'channel'> {
   decoded?: string | undefined
   /** The request itself asks for an all-clear, whatever the source's rules. */
   asksToClear?: boolean | undefined
+}
+
+interface Poster {
+  program: PersonRecord
+  caller: Caller
+  /** Of the channel that the request names. */
+  isMember: boolean
+  defaultId?: string | undefined
 }
 
 export type Receipt = PostedView & { ignored?: true; truncated?: true }
@@ -129,7 +140,7 @@ export class Submitter {
    * @throws HoldfastError if the report is not stored, so that the sender can try another node. After a 5xx, an alarm is in the spool.
    */
   async submit(submission: Submission, by: Caller | PersonRecord): Promise<Receipt> {
-    const { directory, poster, dispatcher, clock } = this.#o
+    const { directory, clock } = this.#o
     const {
       report,
       protocol,
@@ -180,13 +191,33 @@ export class Submitter {
       notes: [],
     })
     const spooled = spooledOf({ ...report, ...texts, id: digest ?? fields.id }, decision, context, true)
-    const alarm = { ...spooled, request, program, receivedAt: clock.monotonic(), isRetry: false }
+    const posting = this.#post({ ...spooled, request }, { program, caller, isMember, defaultId })
+    // The fault may be active in several channels, as when its rule was changed between 2 reports.
+    const others = isMember && isAllClear(decision) ? (chosen ?? []).filter((each) => each !== channel) : []
+    const copies = others.map(({ id }) => {
+      const copy = {
+        ...spooled,
+        id: newId('m'),
+        storedIn: [],
+        request: { channel: id, format: fields.format },
+      }
+      return this.#post(copy, { program, caller, isMember, defaultId: copy.id })
+    })
+    const [posted] = await Promise.all([posting, ...copies])
+    return { ...posted, ...(isTruncated && { truncated: true }) }
+  }
+
+  async #post(
+    spooled: SpooledAlarm & { request: PostRequest },
+    { program, caller, isMember, defaultId }: Poster,
+  ): Promise<PostedView> {
+    const { poster, dispatcher, clock } = this.#o
+    const alarm = { ...spooled, program, receivedAt: clock.monotonic(), isRetry: false }
     try {
       // A report must not overtake an earlier one about the same fault.
       if (isAlarm(alarm)) await this.#untilOutage(dispatcher.flush(alarm), alarm)
       const posting = poster.requests.post(alarm, caller, defaultId)
-      const posted = await (isAlarm(alarm) ? this.#untilOutage(posting, alarm) : posting)
-      return { ...posted, ...(isTruncated && { truncated: true }) }
+      return await (isAlarm(alarm) ? this.#untilOutage(posting, alarm) : posting)
     } catch (error) {
       if (isAlarm(alarm) && isMember && isTemporary(error))
         await dispatcher.add({ ...spooled, run: 'continues' }, null, true, error)
@@ -216,30 +247,34 @@ export class Submitter {
     { protocol, address, at }: Context,
     addressed: readonly ChannelRecord[],
   ): { decision: Decision; source: Source; chosen?: ChannelRecord[] | undefined } {
-    const { directory, inputs, poster } = this.#o
+    const { directory, inputs, poster, liveAlarms } = this.#o
     if (protocol === 'node') return { decision: decide(withoutRules, report), source: withoutRules }
     const [source, known] = [sourceOf(directory, program.id), this.#o.known.of(program)]
     const decision = decide(source, report, known)
-    const ids = routeOf(source, decision, known)
+    const isActive = (id: string, name: string) =>
+      liveAlarms.overlay
+        .unclearedWithKey(
+          { channelNo: directory.channels.get(id)?.no ?? 0, senderNo: program.no },
+          keyName(name),
+        )
+        .some((alarm) => stateOf(alarm) !== 'ended')
+    const ids = routeOf(decision, {
+      rules: source.rules,
+      known,
+      addressed: addressed.map(({ id }) => id),
+      isActive,
+    })
     // An alarm whose channel has been archived or removed still rings in the others.
     const routed = ids.length === 0 ? [] : poster.channelsOf({ program, to: [] })
     const found = ids.flatMap((id) => routed.find((channel) => channel.id === id) ?? [])
     const chosen = found.length > 0 ? found : undefined
     const channels = (chosen ?? addressed).map(({ id, head }) => ({ id, head }))
-    if (decision.action === 'ring')
-      known.onRing(
-        decision,
-        report.text.slice(report.envelopeLength),
-        channels.map(({ id }) => id),
-      )
+    const channelIds = channels.map(({ id }) => id)
+    if (decision.action === 'ring') {
+      if (chosen && decision.key) decision.fault = { ...decision.fault, routed: true }
+      known.onRing(decision, report.text.slice(report.envelopeLength), channelIds)
+    } else if (isAllClear(decision)) known.onAllClear(decision, channelIds)
     inputs.add(program.id, { at, protocol, address, report, outcome: outcomeOf(decision), channels })
     return { decision, source, chosen }
   }
-}
-
-/** The IDs of the channels that the rules select. Where rules choose channels, an all-clear follows its fault. */
-function routeOf({ rules }: Source, { action, key, channel }: Decision, known: SourceFaults): string[] {
-  if (channel !== undefined) return [channel]
-  const follows = action === 'clear' && key !== undefined && rules.some((rule) => rule.channel !== undefined)
-  return follows ? known.channelsOf(key.name) : []
 }

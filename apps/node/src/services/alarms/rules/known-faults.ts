@@ -28,8 +28,18 @@ interface Fault {
   body?: string
   /** Of its latest report. */
   senderKey?: string | undefined
-  /** The channels in which it has rung, by ID, each with the ID of its latest stored alarm. */
-  channels: Map<string, string | undefined>
+  /** The channels in which it has rung, by ID. */
+  channels: Map<string, FaultChannel>
+}
+
+export interface FaultChannel {
+  id: string
+  /** Of the fault's latest stored alarm. */
+  alarmId?: string
+  /** A rule has chosen it. */
+  isRouted: boolean
+  /** This node has sent a report there since its last all-clear. The report may not be stored yet. */
+  awaitsAllClear: boolean
 }
 
 export interface KnownFaultsOptions {
@@ -72,12 +82,18 @@ export class SourceFaults implements Knowledge {
   }
 
   /** @param channels by ID */
-  onRing({ key, fault: { senderKey } }: Decision, body: string, channels: readonly string[]): void {
+  onRing({ key, fault: { senderKey, routed } }: Decision, body: string, channels: readonly string[]): void {
     if (key === undefined) return
     const fault = this.#add(key.name, senderKey)
     // A slice would keep a whole mail in memory.
     fault.body = Buffer.from(body.slice(0, knownLimits.textLength)).toString()
-    for (const id of channels) fault.channels.getOrInsert(id, undefined)
+    for (const id of channels) addChannel(fault, id, routed === true).awaitsAllClear = true
+  }
+
+  /** @param channels by ID */
+  onAllClear({ key }: Decision, channels: readonly string[]): void {
+    for (const each of key ? this.channelsOf(key.name) : [])
+      if (channels.includes(each.id)) each.awaitsAllClear = false
   }
 
   isConfirmed(wordingId: string): boolean {
@@ -92,8 +108,8 @@ export class SourceFaults implements Knowledge {
   reportsOf(name: string): string[] {
     const fault = this.#find(name)
     const rows = AlarmRows.of(this.#o.db)
-    const stored = [...(fault?.channels.values() ?? [])].flatMap((id) => {
-      const alarm = id === undefined ? undefined : rows.get(id)
+    const stored = [...(fault?.channels.values() ?? [])].flatMap(({ alarmId }) => {
+      const alarm = alarmId === undefined ? undefined : rows.get(alarmId)
       const message = alarm && rows.message(alarm.channelNo, alarm.textSeq ?? alarm.seq)
       const report = message && this.#o.reportOf(message.body, message.clientId)
       return report ? report.text.slice(report.envelopeLength) : []
@@ -108,9 +124,9 @@ export class SourceFaults implements Knowledge {
     return fault?.senderKey === senderKey ? fault.name : undefined
   }
 
-  /** The channels in which a fault has rung, by ID. */
-  channelsOf(name: string): string[] {
-    return [...(this.#find(name)?.channels.keys() ?? [])]
+  /** The channels in which a fault has rung. */
+  channelsOf(name: string): FaultChannel[] {
+    return [...(this.#find(name)?.channels.values() ?? [])]
   }
 
   #find(name: string): Fault | undefined {
@@ -135,7 +151,8 @@ export class SourceFaults implements Knowledge {
   #readStored(): void {
     const { directory, db } = this.#o
     const sql = `SELECT a.id, a.seq, iif(a.senderNo = :sender AND a.fault ->> 'event' IS NULL, a.alarmKey) AS alarmKey,
-        iif(a.senderNo = :sender, (SELECT data ->> '$.fault.senderKey' FROM message WHERE key = :base + a.seq)) AS senderKey
+        iif(a.senderNo = :sender, (SELECT data ->> '$.fault.senderKey' FROM message WHERE key = :base + a.seq)) AS senderKey,
+        iif(a.senderNo = :sender, (SELECT data ->> '$.fault.routed' FROM message WHERE key = :base + a.seq)) AS routed
       FROM alarm a WHERE a.channelNo = +:channel AND a.seq > +:after ORDER BY a.seq DESC LIMIT ${knownLimits.scan}`
     for (const { id: channel, no } of directory.channelsOf(this.#program.no)) {
       const range = {
@@ -145,13 +162,19 @@ export class SourceFaults implements Knowledge {
         after: this.#readUpTo.get(no) ?? 0,
       }
       const rows = prepared(db, sql).all(range) as StoredFault[]
-      for (const { id, seq, alarmKey, senderKey } of rows.reverse()) {
+      for (const { id, seq, alarmKey, senderKey, routed } of rows.reverse()) {
         this.#readUpTo.set(no, seq)
         const [name] = alarmKey?.split(subkeySeparator, 1) ?? []
-        if (name) this.#add(name, senderKey ?? undefined).channels.set(channel, id)
+        if (name) addChannel(this.#add(name, senderKey ?? undefined), channel, routed === 1).alarmId = id
       }
     }
   }
+}
+
+function addChannel({ channels }: Fault, id: string, isRouted: boolean): FaultChannel {
+  const channel = channels.getOrInsert(id, { id, isRouted, awaitsAllClear: false })
+  channel.isRouted ||= isRouted
+  return channel
 }
 
 interface StoredFault {
@@ -159,4 +182,5 @@ interface StoredFault {
   seq: number
   alarmKey: string | null
   senderKey: string | null
+  routed: 1 | null
 }
