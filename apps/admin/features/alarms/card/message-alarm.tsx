@@ -12,6 +12,7 @@ import { messageUrl } from './addresses.ts'
 import { AlarmCard } from './alarm-card.tsx'
 import { AlarmText } from './alarm-text.tsx'
 import css from './alarms.module.css'
+import { stayedSilent } from './fault.ts'
 
 interface MessageAlarmProps {
   entry: AlarmMessage & Pick<Entry, 'body' | 'data'>
@@ -119,9 +120,7 @@ function LiveAlarm({ entry, tabIndex, children }: MessageAlarmProps) {
           <AlarmText alarm={alarm} />
         </div>
       )}
-      {entry.data?.silenced && alarm.silencedUntil === undefined && (
-        <p className={css.facts}>{t`Sent without ringing`}</p>
-      )}
+      {stayedSilent(entry, alarm) && <p className={css.facts}>{t`Sent without ringing`}</p>}
     </>
   )
   return (
