@@ -2,6 +2,7 @@
 
 import type { AckRequest } from '@holdfast/api/contract/alarm-state'
 import { formatDeadline } from '@holdfast/api/contract/duration'
+import { defaultDeadlineMs } from '@holdfast/api/contract/source-rules'
 import * as z from 'zod'
 import { deadlineOf } from '../../../../components/forms/duration-schema.ts'
 
@@ -27,6 +28,10 @@ export const ackValues = (ack: AckRequest | undefined): AckForm => ({
 })
 
 export const asksEveryone = (ackFrom: AckFrom): boolean => ackFrom === 'all' || ackFrom === 'rollCall'
+
+/** A rule stores who must answer together with its deadline, so any choice but `any` fills in an empty one. */
+export const deadlineAfter = (ackFrom: AckFrom, deadline: string, defaultMs = defaultDeadlineMs): string =>
+  deadline === '' && ackFrom !== 'any' ? formatDeadline(defaultMs) : deadline
 
 /** Undefined: the deadline is empty, or invalid and reported to `context`. */
 export function ackOf(
