@@ -188,7 +188,9 @@ export function RuleDialog({ program: { channels }, view, target, onClose }: Rul
           {hasKey(current.action) && (
             <KeyField field={form.field('key')} action={current.action} view={view} example={example} />
           )}
-          {current.action === 'ring' && <RingOptions field={form.field} current={current} />}
+          {current.action === 'ring' && (
+            <RingOptions field={form.field} current={current} defaultMs={view.alarmRule?.ack.withinMs} />
+          )}
         </div>
         {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls on a narrow screen */}
         <div className={`${css.stack} ${css.result}`} data-widened={widening.length > 0} tabIndex={0}>

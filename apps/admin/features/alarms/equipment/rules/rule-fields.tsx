@@ -93,9 +93,11 @@ export function KeyField({ field, action, view, example }: KeyFieldProps) {
 interface RingOptionsProps {
   field: <Name extends keyof RuleForm>(name: Name) => FormField<RuleForm[Name]>
   current: RuleForm
+  /** The deadline of the source's alarm rule, if it has one. */
+  defaultMs: number | undefined
 }
 
-export function RingOptions({ field, current }: RingOptionsProps) {
+export function RingOptions({ field, current, defaultMs }: RingOptionsProps) {
   return (
     <>
       <div className={css.pair}>
@@ -103,10 +105,15 @@ export function RingOptions({ field, current }: RingOptionsProps) {
         <DurationField
           field={field('deadline')}
           label={t`Acknowledgement deadline`}
-          help={t`Leave it empty for the source’s default.`}
+          {...(current.ackFrom === 'any' && { help: t`Leave it empty for the source’s default.` })}
         />
       </div>
-      <AckFromFields ackFrom={field('ackFrom')} onShift={field('onShift')} chosen={current.ackFrom} />
+      <AckFromFields
+        ackFrom={field('ackFrom')}
+        onShift={field('onShift')}
+        chosen={current.ackFrom}
+        defaultMs={defaultMs}
+      />
       <DurationField
         field={field('delay')}
         label={t`Ring only if still active after`}
