@@ -142,6 +142,9 @@ test('wordings are reviewed, confirmed and withdrawn, and examples guard later c
   expect(await run.json('alarms', channel)).toMatchObject([
     { text: expect.stringMatching(/^FIRE in the test room.*New wording/s) },
   ])
+  const long = `Weekly test. ${'The filter was flushed as planned. '.repeat(9)}Close valve V2 NOW`
+  await send({ text: long, priority: 'high' })
+  expect(await run('equipment', 'wording', 'review', name)).toContain(long)
   await run('equipment', 'wording', 'withdraw', name, id)
   expect(await run.json('equipment', 'wording', 'list', name)).toMatchObject([
     { text: 'Lamp test 2 passed', position: 1 },

@@ -41,7 +41,7 @@ export type PreviewChange = z.infer<typeof previewChange>
 
 export const wordingChange = z.object({
   source: reference,
-  /** From an input's or an alarm's `newWording`, or from `equipment.review`. */
+  /** From an input's or an alarm's `newWording`, or from `equipment.review`, each through `storedWording`. */
   confirm: z.array(wording).max(1000).default([]),
   /** IDs of confirmed wordings. */
   withdraw: z.array(wording.shape.id).max(1000).default([]),
@@ -55,6 +55,8 @@ export interface WordingView extends Wording {
 
 /** A wording of the last weeks that a rule matches, but does not quiet until it is confirmed. */
 export interface UnconfirmedWording extends Wording {
+  /** The whole text, of at most `sourceRuleLimits.reviewTextLength` characters. */
+  text: string
   position: number
   action: RuleAction
   /** The number of messages and inputs with this wording, and the time of the latest. */

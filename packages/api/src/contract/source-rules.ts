@@ -24,6 +24,8 @@ export const sourceRuleLimits = {
   wordings: 10_000,
   /** The part of a confirmed wording's text that is kept for display. */
   wordingTextLength: 300,
+  /** A review shows whole texts, so it omits a longer one. */
+  reviewTextLength: 4000,
   /** The period of the messages whose wordings staff can review. */
   reviewDays: 28,
 } as const
@@ -124,6 +126,19 @@ export const wording = z.strictObject({
   text: z.string().max(sourceRuleLimits.wordingTextLength + 1),
 })
 export type Wording = z.infer<typeof wording>
+
+/** Whether a stored wording has only the start of this text. */
+export const isLongWording = ({ text }: Pick<Wording, 'text'>): boolean =>
+  text.length > sourceRuleLimits.wordingTextLength
+
+/** A wording as messages store it, and as `equipment.setWordings` takes it. */
+export const storedWording = ({ id, rule, text }: Wording): Wording => ({
+  id,
+  rule,
+  text: isLongWording({ text })
+    ? `${text.slice(0, sourceRuleLimits.wordingTextLength).toWellFormed()}…`
+    : text,
+})
 
 /** A source's replicated settings, apart from its alarm rule. */
 export const sourceSettings = z.object({

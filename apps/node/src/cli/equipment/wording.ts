@@ -1,7 +1,7 @@
 /** `holdfast equipment wording`. */
 import type { Api } from '@holdfast/api/client/api'
 import type { UnconfirmedWording, WordingView } from '@holdfast/api/contract/equipment'
-import { sourceRuleLimits } from '@holdfast/api/contract/source-rules'
+import { sourceRuleLimits, storedWording } from '@holdfast/api/contract/source-rules'
 import { Command } from 'commander'
 import { CommandError, UsageError } from '../errors.ts'
 import { type Column, count, dateTime, excerpt, note, print, printJson, printRows } from '../output.ts'
@@ -64,7 +64,8 @@ async function review(name: string | undefined, flags: RemoteFlags): Promise<voi
       { title: 'would', value: ({ action, position }) => `${action} (rule ${position})` },
       { title: 'count', value: ({ count }) => count, right: true },
       { title: 'last', value: ({ lastAt }) => dateTime(lastAt) },
-      textColumn,
+      // An excerpt could hide the words that report a fault.
+      { title: 'text', value: ({ text }) => text.replaceAll(/\s+/g, ' ') },
     ],
   })
   if (!flags.json && rows.length > 0)
@@ -79,7 +80,7 @@ async function confirm(name: string, ids: string[], flags: RemoteFlags & { all?:
   await using remote = await openRemote(flags)
   const waiting = await readReview(remote.api, name)
   const chosen = flags.all ? waiting : selected(waiting, ids, 'review')
-  const wordings = chosen.map(({ id, rule, text }) => ({ id, rule, text }))
+  const wordings = chosen.map(storedWording)
   const result = await remote.api.equipment.setWordings.mutate({ source: name, confirm: wordings })
   if (flags.json) printJson(result)
   else print(`Confirmed ${count(result.confirmed, 'wording')} of ${name}.`)

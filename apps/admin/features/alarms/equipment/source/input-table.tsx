@@ -140,7 +140,7 @@ function reasonText(input: InputView, current: InputOutcome | undefined, presets
 }
 
 function InputDetail({ input }: { input: InputView }) {
-  const { text, fields, node, address, key } = input
+  const { text, fileNames = [], fields, node, address, key } = input
   const values = Object.entries(fields).map(([name, value]) => (
     <div key={name} className={css.text}>
       <span className="hf-subtle">{name}:</span> <bdi>{value}</bdi>
@@ -158,6 +158,7 @@ function InputDetail({ input }: { input: InputView }) {
             </div>
           ),
         },
+        { term: t`Files`, value: fileNames.join(', ') },
         { term: t`Fields`, value: values.length > 0 && values },
         { term: t`Severity`, value: severityTitles[input.severity] },
         { term: t`Alarm key`, value: key && keyText(key) },

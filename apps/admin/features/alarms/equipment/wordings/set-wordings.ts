@@ -1,4 +1,4 @@
-import type { Wording } from '@holdfast/api/contract/source-rules'
+import { storedWording, type Wording } from '@holdfast/api/contract/source-rules'
 import { api, queryClient, trpc } from '../../../../lib/api.ts'
 import { previewKey } from '../source/source.ts'
 
@@ -12,5 +12,5 @@ export const refreshWordings = (): Promise<unknown> =>
 export const confirmWordings = (source: string, wordings: readonly Wording[]): Promise<unknown> =>
   api.equipment.setWordings.mutate({
     source,
-    confirm: wordings.map(({ id, rule, text }) => ({ id, rule, text })),
+    confirm: wordings.map(storedWording),
   })

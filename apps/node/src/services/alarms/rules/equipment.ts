@@ -174,7 +174,7 @@ export class EquipmentService implements Part, EquipmentApi {
     for (const { report, outcome, at } of (await this.#readableInputs(program, caller)).inputs) {
       // A long text is logged only in part, and its first outcome has the whole wording.
       const wording = outcome.newWording ?? decide(source, report, known).newWording
-      if (wording) review.addInput(wording, at)
+      if (wording) review.addInput(wording, report, at)
     }
     return review
   }

@@ -4,7 +4,12 @@ import type { UnconfirmedWording } from '@holdfast/api/contract/equipment'
 import type { FileView } from '@holdfast/api/contract/files'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { entryKinds } from '@holdfast/api/contract/protocol'
-import { type SourceRule, sourceRuleLimits, type Wording } from '@holdfast/api/contract/source-rules'
+import {
+  isLongWording,
+  type SourceRule,
+  sourceRuleLimits,
+  type Wording,
+} from '@holdfast/api/contract/source-rules'
 import { prepared } from '@holdfast/db'
 import type { Clock } from '../../../platform/clock.ts'
 import { subkeySeparator } from '../../../state/alarms/alarm.ts'
@@ -13,7 +18,7 @@ import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
 import { messageKey } from '../../../state/keys.ts'
 import type { KnownFaultsOptions } from './known-faults.ts'
 import { Matcher } from './match.ts'
-import { fieldsOfLines } from './report.ts'
+import { fieldsOfLines, type Report } from './report.ts'
 import {
   isCovered,
   type Knowledge,
@@ -21,6 +26,7 @@ import {
   quietsByWords,
   ruleIdOf,
   stemOf,
+  wholeTextOf,
   wordingOf,
 } from './wordings.ts'
 
@@ -31,6 +37,8 @@ const reviewLimits = {
   slice: 250,
   /** Of 1 source; the most frequent are listed. */
   wordings: 1000,
+  /** Of 1 source, the texts that are longer than a stored wording; the first found are listed. */
+  longTexts: 250,
 } as const
 const dayMs = 86_400_000
 
@@ -47,6 +55,9 @@ interface Stored {
   files: string | null
 }
 
+/** What is left of a report in a message or in the input log. */
+type Shown = Pick<Report, 'text' | 'fileNames'>
+
 /** For 1 source and 1 reader. */
 export class Review {
   readonly #o: ReviewOptions
@@ -54,6 +65,7 @@ export class Review {
   readonly #ruleIds: string[]
   readonly #known: Knowledge
   readonly #found = new Map<string, UnconfirmedWording>()
+  #longTexts = 0
 
   constructor(options: ReviewOptions, rules: readonly SourceRule[], known: Knowledge) {
     this.#o = options
@@ -88,20 +100,20 @@ export class Review {
   }
 
   /** An input counts only if no message has its wording, because most inputs are also messages. */
-  addInput(wording: Wording, at: number): void {
-    if (!this.#found.has(stemOf(wording.id))) this.#add(wording, at)
+  addInput(wording: Wording, report: Shown, at: number): void {
+    if (!this.#found.has(stemOf(wording.id))) this.#add(wording, report, at)
   }
 
   #addMessage({ at, clientId, body, data, files }: Stored): void {
     const { ack, alarmKey, fault }: MessageData = JSON.parse(data ?? '{}')
-    if (fault?.newWording) this.#add(fault.newWording, at)
+    if (ack !== undefined && !fault?.newWording) return
+    const fileNames = (JSON.parse(files ?? '[]') as FileView[]).map(({ name }) => name)
+    const report = { ...this.#o.reportOf(body, clientId), fileNames }
+    if (fault?.newWording) this.#add(fault.newWording, report, at)
     if (ack !== undefined) return
     // A message keeps neither its severity nor all of its fields, so only a rule's phrases are compared.
-    const report = this.#o.reportOf(body, clientId)
-    const fileNames = (JSON.parse(files ?? '[]') as FileView[]).map(({ name }) => name)
     const matcher = new Matcher({
       ...report,
-      fileNames,
       priority: 'normal',
       severity: 'low',
       fields: fieldsOfLines(report.text),
@@ -110,19 +122,22 @@ export class Review {
     const rules = this.#rules.filter((rule) => quietsByWords(rule) && matcher.hasPhrasesOf(rule))
     const isNew = (rule: SourceRule) =>
       newWordingOf(rule, matcher, this.#known, matcher.keyOf(rule)?.name ?? name)
-    if (rules[0] && rules.every(isNew)) this.#add(wordingOf(rules[0], matcher.content), at)
+    if (rules[0] && rules.every(isNew)) this.#add(wordingOf(rules[0], matcher.content), report, at)
   }
 
-  #add({ id, rule, text }: Wording, at: number): void {
+  #add(wording: Wording, report: Shown, at: number): void {
+    const { id, rule } = wording
     const index = this.#ruleIds.indexOf(rule)
-    const action = this.#rules[index]?.do
-    if (action === undefined || isCovered(this.#known, id)) return
+    const own = this.#rules[index]
+    if (own === undefined || isCovered(this.#known, id)) return
+    const text = this.#found.get(stemOf(id))?.text ?? this.#textOf(own, wording, report)
+    if (text === undefined) return
     const found = this.#found.getOrInsert(stemOf(id), {
       id,
       rule,
       text,
       position: index + 1,
-      action,
+      action: own.do,
       count: 0,
       lastAt: at,
     })
@@ -130,5 +145,15 @@ export class Review {
     // The greater ID has the higher severity.
     if (id > found.id) found.id = id
     found.lastAt = Math.max(found.lastAt, at)
+  }
+
+  /** Nobody may confirm words that they were not shown, so a wording is listed with its whole text or not at all. */
+  #textOf(rule: SourceRule, wording: Wording, { text, fileNames }: Shown): string | undefined {
+    if (!isLongWording(wording)) return wording.text
+    if (this.#longTexts >= reviewLimits.longTexts) return undefined
+    const whole = wholeTextOf(rule, wording, new Matcher({ text, fileNames, priority: 'normal' }).content)
+    if (whole === undefined || whole.length > sourceRuleLimits.reviewTextLength) return undefined
+    this.#longTexts += 1
+    return whole
   }
 }

@@ -4,7 +4,7 @@ import {
   type Severity,
   type SourceRule,
   severities,
-  sourceRuleLimits,
+  storedWording,
   type Wording,
 } from '@holdfast/api/contract/source-rules'
 import { wordsAndZerosOf, wordsOf } from '@holdfast/api/contract/wording'
@@ -80,9 +80,23 @@ export const isCovered = (known: Knowledge, id: string): boolean =>
 
 /** @param content a text without its envelope */
 export function wordingOf(rule: SourceRule, content: string, variant: Variant = {}): Wording {
-  const { wordingTextLength: length } = sourceRuleLimits
-  const text = content.slice(0, length).toWellFormed() + (content.length > length ? '…' : '')
-  return { id: idOf(rule, wordsAndZerosOf(content), variant), rule: ruleIdOf(rule), text }
+  const id = idOf(rule, wordsAndZerosOf(content), variant)
+  return storedWording({ id, rule: ruleIdOf(rule), text: content })
+}
+
+/**
+ * The whole text of a wording, which stores only its start.
+ * @param content of its message or input; it may begin with an envelope, and may have been shortened
+ * @returns undefined unless the ID proves that the text has every word of the wording
+ */
+export function wholeTextOf(rule: SourceRule, wording: Wording, content: string): string | undefined {
+  // The cut may have split a character before the ellipsis.
+  const start = content.indexOf(wording.text.slice(0, -2))
+  if (start < 0) return undefined
+  const text = content.slice(start)
+  const words = wordsAndZerosOf(text)
+  const stems = [false, true].map((hasOtherNumbers) => stemOf(idOf(rule, words, { hasOtherNumbers })))
+  return stems.includes(stemOf(wording.id)) ? text : undefined
 }
 
 /** A wording that was confirmed with a 0 covers only a 0 there. One without covers any number. */
