@@ -5,6 +5,7 @@ import type { Priority } from './names.ts'
 import type { NodeText } from './node-text.ts'
 import type { SourceKind } from './permissions/sources.ts'
 import type { UnreachableReason } from './reach.ts'
+import type { NewWording } from './source-rules.ts'
 
 export interface AckRequest {
   /** The deadline, counted from the arrival of the message. */
@@ -111,7 +112,7 @@ export interface AlarmView extends AlarmRef {
   helpTakenBy?: string
   priority: Priority
   /** A rule would have quieted the current text, if this wording had been confirmed. `equipment.setWordings` confirms it. */
-  newWording?: { id: string; rule: string; text: string }
+  newWording?: NewWording
   /** The sender's name for the condition. */
   alarmKey?: string
   /** Display names of the people on duty, while the alarm rings only them. */

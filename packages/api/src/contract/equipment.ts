@@ -6,10 +6,12 @@ import {
   confirmedExample,
   type InputProtocol,
   type MatchedRule,
+  type NewWording,
   type Preset,
   type RuleAction,
   type Severity,
   type SourceExample,
+  type SourceRule,
   type SourceSettings,
   sourceRuleLimits,
   sourceSettings,
@@ -53,12 +55,16 @@ export interface WordingView extends Wording {
   position: number | null
 }
 
+export interface WordingsView {
+  wordings: WordingView[]
+  /** The source's own rules in their order, each with the ID by which a wording names it. */
+  rules: (SourceRule & { id: string })[]
+}
+
 /** A wording of the last weeks that a rule matches, but does not quiet until it is confirmed. */
-export interface UnconfirmedWording extends Wording {
+export interface UnconfirmedWording extends NewWording {
   /** The whole text, of at most `sourceRuleLimits.reviewTextLength` characters. */
   text: string
-  position: number
-  action: RuleAction
   /** The number of messages and inputs with this wording, and the time of the latest. */
   count: number
   lastAt: number
@@ -86,7 +92,7 @@ export interface InputOutcome {
   /** The channel that the rule chooses, by ID. */
   channel?: string | undefined
   /** The first rule that matched, but was skipped because it does not account for the whole text. */
-  newWording?: (Wording & { position: number; action: RuleAction }) | undefined
+  newWording?: NewWording | undefined
 }
 
 export interface InputView extends InputOutcome {
@@ -134,7 +140,7 @@ export interface EquipmentApi {
   inputs(query: SourceQuery, caller: Caller): Promise<InputsView>
   /** Saves nothing. */
   preview(change: PreviewChange, caller: Caller): Promise<PreviewView>
-  wordings(query: SourceQuery, caller: Caller): Promise<{ wordings: WordingView[] }>
+  wordings(query: SourceQuery, caller: Caller): Promise<WordingsView>
   setWordings(change: WordingChange, caller: Caller): Promise<{ confirmed: number; withdrawn: number }>
   /** Of 1 source, or of all. */
   review(query: ReviewQuery, caller: Caller): Promise<ReviewView>

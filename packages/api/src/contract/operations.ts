@@ -64,6 +64,9 @@ export const maxFaultMembers = 200
 const memberName = z.string().max(16)
 const memberList = z.array(z.tuple([memberName, memberName])).max(maxFaultMembers)
 
+/** What a source's rule does with a report. */
+export const ruleActions = ['ring', 'clear', 'post', 'ignore'] as const
+
 /** What a source's rules and format say about a report. */
 export const faultSchema = z.object({
   /** Its key only stands for its text, so the alarm ends with its acknowledgement. */
@@ -100,7 +103,13 @@ export const faultSchema = z.object({
   routed: z.literal(true).optional(),
   /** A rule would have quieted the report, if this wording had been confirmed for it. */
   newWording: z
-    .object({ id: z.string().max(32), rule: z.string().max(32), text: z.string().max(400) })
+    .object({
+      id: z.string().max(32),
+      rule: z.string().max(32),
+      text: z.string().max(400),
+      position: z.int().min(1),
+      action: z.enum(ruleActions),
+    })
     .optional(),
 })
 export type FaultData = z.infer<typeof faultSchema>

@@ -3,7 +3,7 @@ import * as z from 'zod'
 import { encodingOfLabel } from './encodings.ts'
 import { limits } from './limits.ts'
 import { idSchema, lineSchema, priorities, prioritySchema } from './names.ts'
-import { ackRequestSchema } from './operations.ts'
+import { ackRequestSchema, ruleActions } from './operations.ts'
 
 export const sourceRuleLimits = {
   /** A source's own rules. */
@@ -33,7 +33,7 @@ export const sourceRuleLimits = {
 /** The deadline of a rule that rings, unless the rule, the request or the source's alarm rule has one. */
 export const defaultDeadlineMs = 5 * 60_000
 
-export const ruleActions = ['ring', 'clear', 'post', 'ignore'] as const
+export { ruleActions }
 export type RuleAction = (typeof ruleActions)[number]
 
 /** `low`: a syslog message below warning. */
@@ -126,6 +126,14 @@ export const wording = z.strictObject({
   text: z.string().max(sourceRuleLimits.wordingTextLength + 1),
 })
 export type Wording = z.infer<typeof wording>
+
+/** A wording for which a rule was skipped. */
+export interface NewWording extends Wording {
+  /** Of the rule at that time. */
+  position: number
+  /** What the text does once it is confirmed. A rule that clears only posts a text that names none of its faults. */
+  action: RuleAction
+}
 
 /** Whether a stored wording has only the start of this text. */
 export const isLongWording = ({ text }: Pick<Wording, 'text'>): boolean =>

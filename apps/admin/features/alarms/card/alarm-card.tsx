@@ -1,5 +1,5 @@
 'use client'
-import type { Wording } from '@holdfast/api/contract/source-rules'
+import type { NewWording as Wording } from '@holdfast/api/contract/source-rules'
 import { t } from '@lingui/core/macro'
 import { type ComponentProps, lazy, type ReactNode } from 'react'
 import { MenuItem } from '../../../components/chat/menu.tsx'

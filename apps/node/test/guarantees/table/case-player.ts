@@ -2,6 +2,7 @@
 import type { Socket } from 'node:net'
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import { heartbeatPath } from '@holdfast/api/contract/heartbeats'
+import { storedWording } from '@holdfast/api/contract/source-rules'
 import { nextId } from '../../raw-client.ts'
 import { always } from '../duty/plans.ts'
 import type { Entry, Ledger } from '../ledger.ts'
@@ -193,7 +194,7 @@ export class CasePlayer {
       case 'confirmWording': {
         const { newWording } = await this.#listed(owner, 'open')
         if (newWording === undefined) throw new Error('The alarm has no new wording.')
-        return await owner.api.equipment.setWordings.mutate({ source, confirm: [newWording] })
+        return await owner.api.equipment.setWordings.mutate({ source, confirm: [storedWording(newWording)] })
       }
       case 'cancel':
         return await this.#perform(manager, {

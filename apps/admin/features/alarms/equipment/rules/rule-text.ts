@@ -161,18 +161,4 @@ export function routedOutcomeText(result: InputOutcome, channels: Channels): str
   return channel === undefined ? outcome : t`${outcome} in ${channel}`
 }
 
-/** A rule that rings can quiet a text only as a reading. */
-export function confirmedEffect({ position, action }: { position: number; action: RuleAction }): string {
-  switch (action) {
-    case 'ring':
-      return t`Once confirmed, rule ${position} counts this text as a reading.`
-    case 'clear':
-      return t`Once confirmed, rule ${position} treats this text as an all-clear.`
-    case 'post':
-      return t`Once confirmed, rule ${position} only posts this text.`
-    case 'ignore':
-      return t`Once confirmed, rule ${position} ignores this text.`
-  }
-}
-
 export const faultText = (key: string): string => t`Fault: ${{ key: keyText(key) }}`

@@ -7,7 +7,7 @@ import { useMutation } from '@tanstack/react-query'
 import { useId } from 'react'
 import { FailureAlert } from '../../../../components/failures/failure-alert.tsx'
 import { StatusLabel } from '../../../../components/status-label.tsx'
-import { confirmedEffect } from '../rules/rule-text.ts'
+import { confirmedEffect } from '../../card/wording-effect.ts'
 import css from '../source/source.module.css'
 import { confirmWordings, refreshWordings } from './set-wordings.ts'
 
@@ -34,7 +34,7 @@ export function NewWording({ view, wording }: NewWordingProps) {
         onClick={() => confirm.mutate()}
       >{t`Confirm`}</Button>
       <div id={id} className={css.detail}>
-        {confirmedEffect(wording)}
+        {confirmedEffect(wording, view.rules[wording.position - 1]?.do)}
       </div>
       <FailureAlert error={confirm.error} />
     </div>

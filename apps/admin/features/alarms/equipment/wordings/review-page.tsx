@@ -18,7 +18,7 @@ import { formatList, formatNumber } from '../../../../lib/format.ts'
 import { sourceRulesHelp } from '../../../../lib/help.ts'
 import { paths } from '../../../../lib/paths.ts'
 import { useAllowed } from '../../../../session/use-session.ts'
-import { confirmedEffect } from '../rules/rule-text.ts'
+import { confirmedEffect } from '../../card/wording-effect.ts'
 import { confirmWordings, refreshWordings } from './set-wordings.ts'
 import { wordingColumn } from './wording-column.tsx'
 
@@ -67,7 +67,7 @@ const columns: Column<Row>[] = [
     modifier: 'breakWord',
     cell: ({ source }) => <Link href={paths.equipment(source.id)}>{source.displayName}</Link>,
   },
-  { key: 'effect', title: t`Effect`, width: 30, cell: confirmedEffect },
+  { key: 'effect', title: t`Effect`, width: 30, cell: (row) => confirmedEffect(row) },
   { key: 'count', title: t`Count`, cell: ({ count }) => formatNumber(count) },
   { key: 'lastAt', title: t`Last time`, cell: ({ lastAt }) => <RelativeTime at={lastAt} /> },
 ]

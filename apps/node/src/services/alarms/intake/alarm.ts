@@ -19,7 +19,7 @@ import { faultKeys } from './fault-keys.ts'
 export const protocolNames = ['syslog', 'snmp', 'smtp', 'mqtt', 'webhook', 'ntfy', 'node'] as const
 export type ProtocolName = (typeof protocolNames)[number]
 
-const newWordingNote = msg`New wording: no rule covers this text.`
+const newWordingNote = msg`New wording: a rule matches this text only in part.`
 
 export interface Attachment {
   name: string

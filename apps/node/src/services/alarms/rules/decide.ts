@@ -122,7 +122,7 @@ function decideOne(source: Source, report: Report, known: Knowledge): Decision {
       ...(members && { members }),
       ...group,
       ...(!isFormatFault && report.key !== undefined && { senderKey: senderKeyOf(report.key) }),
-      ...(newWording && { newWording: { id: newWording.id, rule: newWording.rule, text: newWording.text } }),
+      ...(newWording && { newWording }),
     },
   }
 }

@@ -12,7 +12,7 @@ import type {
   SourceQuery,
   SourceRulesView,
   WordingChange,
-  WordingView,
+  WordingsView,
 } from '@holdfast/api/contract/equipment'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { msg } from '@holdfast/api/contract/node-text'
@@ -107,19 +107,19 @@ export class EquipmentService implements Part, EquipmentApi {
     }
   }
 
-  async wordings({ source }: SourceQuery): Promise<{ wordings: WordingView[] }> {
+  async wordings({ source }: SourceQuery): Promise<WordingsView> {
     const { directory } = this.#o
     const { id } = this.#program(source)
-    const ruleIds = sourceOf(directory, id).rules.map(ruleIdOf)
+    const rules = sourceOf(directory, id).rules.map((rule) => ({ ...rule, id: ruleIdOf(rule) }))
     const wordings = [...directory.wordings.of(id).values()]
       .map(({ id, rule, text }) => ({
         id,
         rule,
         text: text ?? '',
-        position: ruleIds.indexOf(rule) + 1 || null,
+        position: rules.findIndex((each) => each.id === rule) + 1 || null,
       }))
       .sort((a, b) => (a.position ?? Infinity) - (b.position ?? Infinity) || a.text.localeCompare(b.text))
-    return { wordings }
+    return { wordings, rules }
   }
 
   async setWordings(

@@ -30,9 +30,11 @@ export function firstMatch(
     if (!matcher.matches(rule)) continue
     const mustAccount =
       (isUnreadable ? rule.do !== 'ring' : quietsByWords(rule)) && !(isOver && rule.do === 'clear')
-    const wording = mustAccount && newWordingOf(rule, matcher, known, matcher.keyOf(rule)?.name ?? senderKey)
+    const name = mustAccount ? (matcher.keyOf(rule)?.name ?? senderKey) : undefined
+    const wording = mustAccount && newWordingOf(rule, matcher, known, name)
     if (!wording) return { found: { rule, position: index + 1 }, newWording }
-    newWording ??= { ...wording, position: index + 1, action: rule.do }
+    const lacksKey = rule.do === 'clear' && rule.key !== undefined && name === undefined
+    newWording ??= { ...wording, position: index + 1, action: lacksKey ? 'post' : rule.do }
   }
   return { newWording }
 }

@@ -32,3 +32,7 @@ test('a text that cannot be shown whole is not offered', () => {
   expect(reviewOf({ text }, { text: text.replace(warning, '…') })).toEqual([])
   expect(reviewOf({ text: textOf(sourceRuleLimits.reviewTextLength / 20) })).toEqual([])
 })
+
+test('other numbers than those of a rule that clears are listed as only posted', () => {
+  expect(reviewOf({ text: 'Pump 12 running' })).toMatchObject([{ position: 2, action: 'post' }])
+})

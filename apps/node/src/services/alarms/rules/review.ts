@@ -6,6 +6,7 @@ import type { MessageData } from '@holdfast/api/contract/message-data'
 import { entryKinds } from '@holdfast/api/contract/protocol'
 import {
   isLongWording,
+  type NewWording,
   type SourceRule,
   sourceRuleLimits,
   type Wording,
@@ -100,7 +101,7 @@ export class Review {
   }
 
   /** An input counts only if no message has its wording, because most inputs are also messages. */
-  addInput(wording: Wording, report: Shown, at: number): void {
+  addInput(wording: NewWording, report: Shown, at: number): void {
     if (!this.#found.has(stemOf(wording.id))) this.#add(wording, report, at)
   }
 
@@ -125,7 +126,7 @@ export class Review {
     if (rules[0] && rules.every(isNew)) this.#add(wordingOf(rules[0], matcher.content), report, at)
   }
 
-  #add(wording: Wording, report: Shown, at: number): void {
+  #add(wording: Wording & Partial<NewWording>, report: Shown, at: number): void {
     const { id, rule } = wording
     const index = this.#ruleIds.indexOf(rule)
     const own = this.#rules[index]
@@ -137,7 +138,7 @@ export class Review {
       rule,
       text,
       position: index + 1,
-      action: own.do,
+      action: wording.action ?? own.do,
       count: 0,
       lastAt: at,
     })

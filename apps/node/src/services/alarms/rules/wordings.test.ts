@@ -79,7 +79,7 @@ test('a new wording names its rule, and is quiet with any numbers once it is con
     position: 1,
     action: 'post',
   })
-  expect(fault.newWording).toEqual(wordingOf(fire[0], text, { severity: 'normal' }))
+  expect(fault.newWording).toEqual(newWording)
   const send = sourceWith(fire, [[0, text]])
   expect(send('panel-1 fire: Test fire, zone 27 entrance', { envelopeLength: 14 }).action).toBe('post')
   expect(send('FIRE Zone 1 Entrance test').action).toBe('ring')
@@ -99,6 +99,14 @@ test("other numbers than a rule's are a new wording, which ends no fault once it
   expect(send('Logger heartbeat 7 missed').action).toBe('ring')
   expect(send('Pump 13 running')).toMatchObject({ action: 'post', key: undefined })
   expect(send('Pump 11 running')).toMatchObject({ action: 'clear', key: { name: 'pump-11' } })
+})
+
+test('an alarm says that a rule that clears would only post a text without its fault', () => {
+  const effectOf = (key, text) =>
+    sourceWith([rule('Pump 11 running', 'clear', key)])(text).fault.newWording.action
+  expect(effectOf('pump-11', 'Pump 11 running again')).toBe('clear')
+  expect(effectOf('pump-11', 'Pump 12 running')).toBe('post')
+  expect(effectOf('{host}', 'Pump 11 running again')).toBe('post')
 })
 
 test('a rule that rings for part of a number does not give it its key', () => {
