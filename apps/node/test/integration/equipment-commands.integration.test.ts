@@ -159,6 +159,13 @@ test('wordings are reviewed, confirmed and withdrawn, and examples guard later c
   expect(await run.json('equipment', 'example', 'list', name)).toMatchObject([
     { text: 'CODE BLUE', outcome: 'ignore' },
   ])
+
+  await add('--contains=calibrated', '--field=topic=oxy/events', '--do=ignore', '--example=Probe calibrated')
+  await run('equipment', 'example', 'add', name, 'Probe calibrated', '--field=topic=oxy/faults')
+  expect((await run.json('equipment', 'example', 'list', name)).slice(1)).toMatchObject([
+    { fields: { topic: 'oxy/events' }, outcome: 'ignore' },
+    { fields: { topic: 'oxy/faults' }, outcome: 'post' },
+  ])
 })
 
 test('concurrent additions lose no rule, and an invalid rule changes nothing', async () => {

@@ -110,6 +110,14 @@ export const sourceExample = z.strictObject({
   text: exampleText,
   /** Default: `normal`. */
   severity: z.enum(severities).optional(),
+  /** Those that the text does not contain, such as an MQTT topic or the name of a trap. */
+  fields: z
+    .record(text("A field's name"), text("A field's value"))
+    .refine(
+      (fields) => Object.keys(fields).length <= sourceRuleLimits.fields,
+      `An example can have at most ${sourceRuleLimits.fields} fields.`,
+    )
+    .optional(),
 })
 export type SourceExample = z.infer<typeof sourceExample>
 

@@ -1,20 +1,24 @@
 /** `holdfast equipment example`. */
 import type { Api } from '@holdfast/api/client/api'
 import type { PreviewView } from '@holdfast/api/contract/equipment'
+import { envelopeFields, exampleKey, withExamples } from '@holdfast/api/contract/source-examples'
 import {
   type Severity,
   type SourceExample,
   severities,
+  sourceExample,
   sourceRuleLimits,
 } from '@holdfast/api/contract/source-rules'
-import { Command } from 'commander'
+import { Command, InvalidArgumentError } from 'commander'
 import { characters, integer, oneOf } from '../arguments.ts'
 import { CommandError } from '../errors.ts'
-import { count, excerpt, print, printJson, printRows } from '../output.ts'
+import { count, excerpt, note, print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
 import { excerptLength } from './inputs.ts'
 import { outcomeText, ruleName } from './rule-text.ts'
 import { changeSource, readSource, sourceCommand } from './source.ts'
+
+type Fields = NonNullable<SourceExample['fields']>
 
 export const exampleText = (typed: string): string =>
   characters(1, sourceRuleLimits.inputTextLength)(typed.trim())
@@ -38,6 +42,11 @@ export const exampleCommand = (): Command =>
           `the sender's severity: ${severities.join(', ')}; default: normal`,
           oneOf(severities),
         )
+        .option(
+          '--field <name=value>',
+          `a field that the text does not contain, such as topic=pumps/3 or trap=linkDown; repeat for up to ${sourceRuleLimits.fields}`,
+          field,
+        )
         .option('--dry-run', 'show the result, and do not keep the text')
         .action(add),
     )
@@ -51,15 +60,19 @@ export const exampleCommand = (): Command =>
         .action(remove),
     )
 
-/** An example that exists already is not added again, so that a script can run twice. */
-export const withExamples = (
-  kept: readonly SourceExample[] = [],
-  added: readonly SourceExample[],
-): SourceExample[] =>
-  [...kept, ...added].filter(
-    (example, index, all) =>
-      all.findIndex((each) => each.text === example.text && each.severity === example.severity) === index,
-  )
+function field(typed: string, before: Fields = {}): Fields {
+  const [name = '', ...value] = typed.split('=')
+  const { data, error } = sourceExample.shape.fields
+    .unwrap()
+    .safeParse({ ...before, [name.trim()]: value.join('=') })
+  if (data) return data
+  throw new InvalidArgumentError(`Give NAME=VALUE, as in topic=pumps/3. ${error.issues[0]?.message}`)
+}
+
+const fieldsText = (fields: Fields = {}): string =>
+  Object.entries(fields)
+    .map(([name, value]) => `${name}=${value}`)
+    .join(', ')
 
 async function list(name: string, flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
@@ -69,25 +82,37 @@ async function list(name: string, flags: RemoteFlags): Promise<void> {
 async function add(
   name: string,
   text: string,
-  flags: RemoteFlags & { severity?: Severity; dryRun?: true },
+  flags: RemoteFlags & { severity?: Severity; field?: Fields; dryRun?: true },
 ): Promise<void> {
   await using remote = await openRemote(flags)
-  const added = [{ text, ...(flags.severity && { severity: flags.severity }) }]
+  const added = [
+    {
+      text,
+      ...(flags.severity && { severity: flags.severity }),
+      ...(flags.field && { fields: flags.field }),
+    },
+  ]
   if (!flags.dryRun)
     await changeSource(remote.api, name, ({ examples }) => ({ examples: withExamples(examples, added) }))
   await printResults(remote.api, name, added, flags)
+  const needed = flags.field ? '' : fieldsText(envelopeFields((await readSource(remote.api, name)).rules))
+  if (needed)
+    note(
+      `holdfast: A rule of ${name} needs a field that this example lacks. To test that rule, add --field '${needed}'.`,
+    )
 }
 
 async function remove(name: string, number: number, flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
   const { examples: kept = [] } = await readSource(remote.api, name)
-  const { text, severity } = kept[number - 1] ?? {}
-  if (text === undefined)
+  const example = kept[number - 1]
+  if (example === undefined)
     throw new CommandError(`${name} has no example ${number}; it has ${count(kept.length, 'example')}.`)
   await changeSource(remote.api, name, ({ examples = [] }) => ({
-    examples: examples.filter((each) => each.text !== text || each.severity !== severity),
+    examples: examples.filter((each) => exampleKey(each) !== exampleKey(example)),
   }))
-  if (flags.json) printJson({ number, text, severity: severity ?? 'normal' })
+  const { text, severity = 'normal', fields } = example
+  if (flags.json) printJson({ number, text, severity, fields })
   else print(`Removed the example "${excerpt(text, excerptLength)}".`)
 }
 
@@ -99,9 +124,9 @@ async function printResults(
   { json }: RemoteFlags,
 ): Promise<void> {
   const found: PreviewView = await api.equipment.preview.mutate({ source, examples })
-  const rows = found.examples.map(({ text, severity = 'normal', current }, index) => ({
+  const rows = found.examples.map(({ text, severity = 'normal', fields, current }, index) => ({
     ...(examples === undefined && { number: index + 1 }),
-    ...{ text, severity, ...current },
+    ...{ text, severity, fields, ...current },
   }))
   printRows<(typeof rows)[number]>(rows, {
     json,
@@ -111,6 +136,7 @@ async function printResults(
       { title: 'severity', value: ({ severity }) => severity },
       { title: 'rule', value: ({ rule }) => ruleName(rule) },
       { title: 'outcome', value: outcomeText },
+      { title: 'fields', value: ({ fields }) => fieldsText(fields) },
       { title: 'text', value: ({ text }) => excerpt(text, excerptLength) },
     ],
   })

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { Api } from '@holdfast/api/client/api'
 import type { SourceRulesView } from '@holdfast/api/contract/equipment'
 import { findByName } from '@holdfast/api/contract/name-text'
+import { fieldsFor, withExamples } from '@holdfast/api/contract/source-examples'
 import { type SourceRule, sourceRuleLimits } from '@holdfast/api/contract/source-rules'
 import { Command } from 'commander'
 import { Matcher } from '../../services/alarms/rules/match.ts'
@@ -11,7 +12,7 @@ import { CommandError, UsageError } from '../errors.ts'
 import { count, note, print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags } from '../remote.ts'
 import { type ChangeFlags, saveChange, withChangeFlags } from './change.ts'
-import { exampleText, withExamples } from './example.ts'
+import { exampleText } from './example.ts'
 import { type RuleFlags, ruleOf, withRuleFlags } from './rule-flags.ts'
 import { decisionOrder, stepColumns } from './rule-order.ts'
 import { type NamedChannel, ruleText } from './rule-text.ts'
@@ -100,9 +101,13 @@ async function add(name: string, flags: AddFlags): Promise<void> {
   await using remote = await openRemote(flags)
   const channels = flags.channel === undefined ? [] : await channelsOf(remote.api, name)
   const rule = flags.channel === undefined ? typed : { ...typed, channel: channelId(channels, flags.channel) }
-  // The example must have a severity that the rule accepts.
+  // The example must have a severity and fields that the rule accepts.
   const severity = rule.when.minSeverity ?? rule.when.maxSeverity
-  const examples = texts.map((text) => ({ text, ...(severity && { severity }) }))
+  const examples = texts.map((text) => ({
+    text,
+    ...(severity && { severity }),
+    ...(rule.when.fields && { fields: fieldsFor(rule) }),
+  }))
   let isNew = true
   const change = (current: SourceRulesView) => {
     isNew = indexOf(current.rules, rule) < 0

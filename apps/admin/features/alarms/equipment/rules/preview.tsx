@@ -1,6 +1,7 @@
 'use client'
 
 import type { Outcomes } from '@holdfast/api/contract/equipment'
+import { exampleKey } from '@holdfast/api/contract/source-examples'
 import { plural, t } from '@lingui/core/macro'
 import { FailureAlert } from '../../../../components/failures/failure-alert.tsx'
 import { useSettled } from '../../../../components/hooks/use-settled.ts'
@@ -9,7 +10,6 @@ import { MissingInputs } from '../source/input-table.tsx'
 import css from '../source/source.module.css'
 import { inputKey, type PreviewedChange, type SourceProps, usePreview } from '../source/source.ts'
 import { useSources } from '../use-sources.ts'
-import { exampleKey } from './rule-form.ts'
 import { faultText, routedOutcomeText } from './rule-text.ts'
 
 export const settleMs = 400

@@ -1,12 +1,8 @@
 'use client'
 
 import type { InputOutcome } from '@holdfast/api/contract/equipment'
-import {
-  type SourceExample,
-  severities,
-  sourceExample,
-  sourceRuleLimits,
-} from '@holdfast/api/contract/source-rules'
+import { envelopeFields, exampleKey, withExamples } from '@holdfast/api/contract/source-examples'
+import { type SourceExample, severities, sourceRuleLimits } from '@holdfast/api/contract/source-rules'
 import { t } from '@lingui/core/macro'
 import { Form } from '@patternfly/react-core'
 import { useMutation, useQuery } from '@tanstack/react-query'
@@ -22,9 +18,9 @@ import { trpc } from '../../../../lib/api.ts'
 import { useAllowed } from '../../../../session/use-session.ts'
 import { settleMs } from '../rules/preview.tsx'
 import { RuleDialog, type RuleTarget } from '../rules/rule-dialog.tsx'
-import { exampleKey, withExample } from '../rules/rule-form.ts'
 import { faultText, matchedText, routedOutcomeText, severityTitles } from '../rules/rule-text.ts'
 import { NewWording } from '../wordings/new-wording.tsx'
+import { exampleSchema, linesOfFields } from './example-form.ts'
 import { Section } from './section.tsx'
 import css from './source.module.css'
 import { type RulesChange, type SourceProps, saveRules, usePreview } from './source.ts'
@@ -47,12 +43,13 @@ export function ExamplesTab({ program, view }: SourceProps) {
       key: 'text',
       title: t`Text`,
       modifier: 'breakWord',
-      cell: ({ text, severity = 'normal' }) => (
+      cell: ({ text, severity = 'normal', fields }) => (
         <>
           <div className={css.text} dir="auto">
             {text}
           </div>
           <div className={css.detail}>{t`Severity: ${{ severity: severityTitles[severity] }}`}</div>
+          <div className={`${css.detail} ${css.text}`}>{linesOfFields(fields)}</div>
         </>
       ),
     },
@@ -65,12 +62,12 @@ export function ExamplesTab({ program, view }: SourceProps) {
       cell: (example) => <Result program={program} outcome={outcomes.get(exampleKey(example))} />,
     })
   const actionsOf = (example: SourceExample) => {
-    const { text, severity = 'normal' } = example
+    const { text, severity = 'normal', fields = {} } = example
     return [
       {
         title: t`Create rule…`,
         isDisabled: view.rules.length >= sourceRuleLimits.rules,
-        onClick: () => setTarget({ example: { text, body: text, severity, fields: {}, key: null } }),
+        onClick: () => setTarget({ example: { text, body: text, severity, fields, key: null } }),
       },
       { title: t`Remove`, isDisabled: remove.isPending, onClick: () => remove.mutate(example) },
     ]
@@ -104,14 +101,14 @@ export function ExamplesTab({ program, view }: SourceProps) {
 
 function ExampleForm({ program, view }: SourceProps) {
   const form = useSchemaForm({
-    schema: sourceExample,
-    values: { text: '', severity: 'normal' },
+    schema: exampleSchema,
+    values: { text: '', severity: 'normal', fields: linesOfFields(envelopeFields(view.rules)) },
     send: async (example) => {
-      await saveRules(view, { examples: withExample(view.examples, example) })
-      return { ...example, text: '' }
+      await saveRules(view, { examples: withExamples(view.examples, [example]) })
+      return { ...example, text: '', fields: linesOfFields(example.fields) }
     },
   })
-  const typed = sourceExample.safeParse(form.watch()).data
+  const typed = exampleSchema.safeParse(form.watch()).data
   const wanted = JSON.stringify(typed ? { examples: [typed] } : null)
   const settled = useSettled(wanted, settleMs)
   const { data, error, isPlaceholderData } = usePreview(view, JSON.parse(settled) as RulesChange | null)
@@ -124,6 +121,12 @@ function ExampleForm({ program, view }: SourceProps) {
         label={t`Text`}
         help={t`Paste a text as the source would send it, without a host name or topic. Nothing is posted, and nobody is rung.`}
         rows={3}
+      />
+      <TextAreaField
+        field={form.field('fields')}
+        label={t`Fields`}
+        help={t`Enter the MQTT topic, the trap or other fields that the rules need, 1 per line, as in “topic: pumps/3”.`}
+        rows={2}
       />
       <SelectField field={form.field('severity')} label={t`Severity`} options={severityOptions} />
       <div role="status" aria-label={t`Result`} className={css.trial}>

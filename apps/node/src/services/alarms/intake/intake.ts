@@ -31,6 +31,7 @@ import { Activity } from './activity.ts'
 import type { ProtocolName } from './alarm.ts'
 import { AlarmPoster, type AlarmPosterOptions } from './alarm-poster.ts'
 import { Drops } from './drops.ts'
+import { reportOfExample } from './example-report.ts'
 import { InputAlerts, type InputAlertsOptions } from './input-alerts.ts'
 import { InputPorts, type InputPortsOptions } from './input-ports.ts'
 import { MovedDevices } from './moved-devices.ts'
@@ -109,6 +110,7 @@ export class Intake implements Part {
   readonly activity: Activity
   readonly inputs = new InputLog()
   readonly known: KnownFaults
+  readonly reportOfExample = reportOfExample
   readonly submitter: Submitter
   readonly clients: ClientAlarms
   readonly faults: NodeFaults

@@ -32,12 +32,18 @@ import type { InputLog } from './input-log.ts'
 import type { KnownFaults } from './known-faults.ts'
 import { Matcher } from './match.ts'
 import { presets } from './presets/presets.ts'
-import { fieldsOfLines, type Report } from './report.ts'
+import type { Report } from './report.ts'
 import { Review } from './review.ts'
 import { newWordingOf, noKnowledge, quietsByWords, ruleIdOf, withConfirmed } from './wordings.ts'
 
 interface EquipmentOptions extends InputAccessOptions, InputCollectorOptions {
   proposer: Pick<Proposer, 'propose'>
+}
+
+interface EquipmentIntake {
+  inputs: Pick<InputLog, 'of'>
+  known: KnownFaults
+  reportOfExample: (example: SourceExample) => Report
 }
 
 /** The rules, wordings and latest inputs of sources. See DESIGN.md. */
@@ -47,11 +53,13 @@ export class EquipmentService implements Part, EquipmentApi {
   readonly #o: EquipmentOptions
   readonly #collector: InputCollector
   readonly #known: KnownFaults
+  readonly #reportOfExample: EquipmentIntake['reportOfExample']
 
-  constructor(options: EquipmentOptions, intake: { inputs: Pick<InputLog, 'of'>; known: KnownFaults }) {
+  constructor(options: EquipmentOptions, intake: EquipmentIntake) {
     this.#o = options
     this.#collector = new InputCollector(options, intake.inputs)
     this.#known = intake.known
+    this.#reportOfExample = intake.reportOfExample
   }
 
   async rules({ source }: SourceQuery): Promise<SourceRulesView> {
@@ -102,7 +110,7 @@ export class EquipmentService implements Part, EquipmentApi {
       inputs: found.inputs.map((input) => ({ ...viewOf(input), ...outcomesOf(input.report) })),
       examples: (change.examples ?? stored.examples ?? []).map((example) => ({
         ...example,
-        ...outcomesOf(reportOfExample(example)),
+        ...outcomesOf(this.#reportOfExample(example)),
       })),
     }
   }
@@ -201,11 +209,6 @@ const nameOf = ({ id, name, displayName }: PersonRecord): SourceRulesView['sourc
   id,
   name,
   displayName,
-})
-
-const reportOfExample = ({ text, severity = 'normal' }: SourceExample): Report => ({
-  ...{ text, severity, fields: fieldsOfLines(text) },
-  priority: severity === 'low' ? 'normal' : severity,
 })
 
 /** Only a rule that quiets by words has wordings, and only for a text with more than its words. @throws HoldfastError `bad-request` */
