@@ -222,6 +222,12 @@ test('an owner connects a webhook, and teaches it a rule from one of its inputs'
       'Fault: Pump 11 tripped',
     )
     await expect(dialog).toContainText('Rule 1 becomes:Ring if the text contains “tripped” and “Pump”')
+    await expect(preview.getByRole('listitem').filter({ hasText: 'Example' })).toContainText(
+      'Fault: Pump 11 tripped (previously: No alarm key)',
+    )
+    await page.setViewportSize({ width: 390, height: 844 })
+    await dialog.locator('.pf-v6-c-modal-box__body').evaluate((body) => body.scrollTo(0, body.scrollHeight))
+    await expect(preview.getByRole('listitem').last()).toBeInViewport({ ratio: 1 })
     await press('Save rule')
     await expect(rules.getByRole('listitem').filter({ hasText: '{before} tripped' })).toHaveCount(2)
   })

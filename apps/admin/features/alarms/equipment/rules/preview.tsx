@@ -10,7 +10,7 @@ import { MissingInputs } from '../source/input-table.tsx'
 import css from '../source/source.module.css'
 import { inputKey, type PreviewedChange, type SourceProps, usePreview } from '../source/source.ts'
 import { useSources } from '../use-sources.ts'
-import { faultText, routedOutcomeText } from './rule-text.ts'
+import { changeTexts, routedOutcomeText } from './rule-text.ts'
 
 export const settleMs = 400
 
@@ -27,10 +27,9 @@ export function Preview({ view, change, position }: PreviewProps) {
   const settled = useSettled(wanted, settleMs)
   const { data, error, isPlaceholderData } = usePreview(view, JSON.parse(settled) as PreviewedChange | null)
   const channels = useSources().data?.find(({ id }) => id === view.source.id)?.channels ?? []
-  const textsOf = ({ current, changed }: Outcomes) =>
-    [routedOutcomeText(current, channels), routedOutcomeText(changed, channels)] as const
-  const isChanged = (each: Outcomes): boolean =>
-    new Set(textsOf(each)).size > 1 || each.current.key !== each.changed.key
+  const hasNewOutcome = ({ current, changed }: Outcomes): boolean =>
+    routedOutcomeText(current, channels) !== routedOutcomeText(changed, channels)
+  const isChanged = (each: Outcomes): boolean => hasNewOutcome(each) || each.current.key !== each.changed.key
   const isMatch = ({ changed: { rule } }: Outcomes) => rule.origin === 'source' && rule.position === position
   const isSkipped = ({ changed }: Outcomes) =>
     position !== undefined && changed.newWording?.position === position
@@ -80,6 +79,8 @@ export function Preview({ view, change, position }: PreviewProps) {
       isExample: false,
     })),
   ]
+  // A narrow screen shows only the first rows until the user scrolls.
+  rows.sort((a, b) => Number(hasNewOutcome(b)) - Number(hasNewOutcome(a)))
   return (
     <section
       className={css.preview}
@@ -95,18 +96,14 @@ export function Preview({ view, change, position }: PreviewProps) {
           <MissingInputs {...data} />
           <ul>
             {rows.map((row) => {
-              const [before, after] = textsOf(row)
-              const notes = [
-                row.isExample && t`Example`,
-                row.changed.key !== null && faultText(row.changed.key),
-                row.changed.newWording && t`New wording`,
-              ]
+              const { outcome, fault } = changeTexts(row, channels)
+              const notes = [row.isExample && t`Example`, fault, row.changed.newWording && t`New wording`]
               return (
                 <li key={row.rowKey} data-changed={isChanged(row)}>
                   <div className={css.clamped} dir="auto">
                     {row.text}
                   </div>
-                  <strong>{before === after ? after : t`${after} (previously: ${before})`}</strong>
+                  <strong>{outcome}</strong>
                   <span className="hf-subtle">{notes.map((note) => note && ` · ${note}`)}</span>
                 </li>
               )

@@ -1,6 +1,6 @@
 /** A source's rules and their outcomes as sentences. */
 import { defaultRingAgainMs } from '@holdfast/api/contract/alarm-state'
-import type { InputOutcome } from '@holdfast/api/contract/equipment'
+import type { InputOutcome, Outcomes } from '@holdfast/api/contract/equipment'
 import type { Priority } from '@holdfast/api/contract/names'
 import type { Preset, RuleAction, Severity, SourceRule } from '@holdfast/api/contract/source-rules'
 import type { DeviceRule, ProgramView } from '@holdfast/api/contract/tokens'
@@ -162,3 +162,14 @@ export function routedOutcomeText(result: InputOutcome, channels: Channels): str
 }
 
 export const faultText = (key: string): string => t`Fault: ${{ key: keyText(key) }}`
+
+/** The outcome and the fault after a change, each with the previous one if that differs. */
+export function changeTexts({ current, changed }: Outcomes, channels: Channels) {
+  const compared = (after: string, before: string) =>
+    before === after ? after : t`${after} (previously: ${before})`
+  const faultOf = ({ key }: InputOutcome) => (key === null ? t`No alarm key` : faultText(key))
+  return {
+    outcome: compared(routedOutcomeText(changed, channels), routedOutcomeText(current, channels)),
+    fault: (current.key ?? changed.key) !== null && compared(faultOf(changed), faultOf(current)),
+  }
+}
