@@ -32,12 +32,12 @@ export function NewWording({ source, wording, ...props }: NewWordingProps) {
     onError: (error) => toasts.failure(failureOf(error)),
   })
   if (confirmed.data === undefined) return null
-  if (confirmed.data.wordings.some((each) => each.id === wording.id))
-    return <p className={css.facts}>{t`The wording is confirmed, so its rule now keeps this text quiet.`}</p>
   const position = positionOf(wording, confirmed.data.rules)
   const rule = confirmed.data.rules[position - 1]
   if (rule === undefined)
     return <p className={css.facts}>{t`The rule for this wording has been changed or removed.`}</p>
+  if (confirmed.data.wordings.some((each) => each.id === wording.id))
+    return <p className={css.facts}>{t`The wording is confirmed, so its rule now keeps this text quiet.`}</p>
   const phrases = rule.when.contains?.map((text) => t`“${text}”`) ?? []
   // The alarm may show less of a long text than the wording covers.
   const isLong = isLongWording(wording)
