@@ -3,7 +3,7 @@ import type { Api } from '@holdfast/api/client/api'
 import type { UnconfirmedWording, WordingView } from '@holdfast/api/contract/equipment'
 import { sourceRuleLimits, storedWording } from '@holdfast/api/contract/source-rules'
 import { Command } from 'commander'
-import { CommandError, UsageError } from '../errors.ts'
+import { CommandError } from '../errors.ts'
 import { type Column, count, dateTime, excerpt, note, print, printJson, printRows } from '../output.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { excerptLength } from './inputs.ts'
@@ -32,8 +32,7 @@ export const wordingCommand = (): Command =>
     )
     .addCommand(
       sourceCommand('confirm', 'Confirm wordings, so that their rule quiets them with any numbers.')
-        .argument('[ids...]', "as in 'holdfast equipment wording review'")
-        .option('--all', "confirm every wording in the source's review")
+        .argument('<ids...>', "as in 'holdfast equipment wording review'")
         .action(confirm),
     )
     .addCommand(sourceCommand('list', "List a source's confirmed wordings.").action(list))
@@ -74,12 +73,10 @@ async function review(name: string | undefined, flags: RemoteFlags): Promise<voi
     )
 }
 
-async function confirm(name: string, ids: string[], flags: RemoteFlags & { all?: true }): Promise<void> {
-  if ((ids.length === 0) === (flags.all === undefined))
-    throw new UsageError('Give either the IDs of wordings or --all.')
+async function confirm(name: string, ids: string[], flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
   const waiting = await readReview(remote.api, name)
-  const chosen = flags.all ? waiting : selected(waiting, ids, 'review')
+  const chosen = selected(waiting, ids, 'review')
   const wordings = chosen.map(storedWording)
   const result = await remote.api.equipment.setWordings.mutate({ source: name, confirm: wordings })
   if (flags.json) printJson(result)
