@@ -192,8 +192,7 @@ export function RuleDialog({ program: { channels }, view, target, onClose }: Rul
             <RingOptions field={form.field} current={current} defaultMs={view.alarmRule?.ack.withinMs} />
           )}
         </div>
-        {/* biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls on a narrow screen */}
-        <div className={`${css.stack} ${css.result}`} data-widened={widening.length > 0} tabIndex={0}>
+        <div className={`${css.stack} ${css.result}`} data-widened={widening.length > 0}>
           {draft && <RuleSentence rule={draft.rule} channels={channels} />}
           {draft && ended && ended.key === undefined && (
             <div>

@@ -67,7 +67,9 @@ test('a rule from an input keeps its text as an example, and confirms the wordin
   expect(saved({ when, do: 'ignore' })).toEqual({ confirm, examples })
   expect(saved({ when, do: 'ring', readings: true }, { examples })).toEqual({})
   expect(saved({ when, do: 'ring' })).toEqual({ examples })
-  expect(saved({ when: { fields: [{ name: 'trap', values: ['x'] }] }, do: 'post' })).toEqual({})
+  expect(saved({ when: { fields: [{ name: 'trap', values: ['x'] }] }, do: 'post' })).toEqual({
+    examples: [{ ...examples[0], fields: { trap: 'x' } }],
+  })
 })
 
 test('an all-clear gives its key to the rule whose fault it ends', () => {

@@ -4,11 +4,11 @@ import { formatDeadline } from '@holdfast/api/contract/duration'
 import type { InputView, SourceRulesView } from '@holdfast/api/contract/equipment'
 import type { Priority } from '@holdfast/api/contract/names'
 import { proposePair } from '@holdfast/api/contract/rule-pair'
+import { fieldsFor, withExamples } from '@holdfast/api/contract/source-examples'
 import {
   sourceRuleLimits as limits,
   type RuleAction,
   type Severity,
-  type SourceExample,
   type SourceRule,
   severities,
   sourceRule,
@@ -175,12 +175,6 @@ export function pairedRule(rule: SourceRule, { key }: SourceRule, example: RuleE
 export const lacksKey = (action: RuleAction, key: string | undefined, example: RuleExample | null): boolean =>
   action === 'clear' && !key && example !== null && !example.key && example.fields.key === undefined
 
-export const exampleKey = ({ text, severity = 'normal' }: SourceExample): string => `${severity} ${text}`
-
-/** Adds an example, unless the list has it. */
-export const withExample = (examples: SourceExample[] = [], example: SourceExample): SourceExample[] =>
-  examples.some((each) => exampleKey(each) === exampleKey(example)) ? examples : [...examples, example]
-
 /** Moves, replaces or adds a rule. @param index of the rule to take out; null: none */
 export const withRule = (
   rules: readonly SourceRule[],
@@ -202,9 +196,9 @@ export function changeOf(
     .join('\n')
     .slice(0, limits.inputTextLength)
   if (!example || !text) return change
-  const kept = withExample(examples, { text, severity: example.severity })
-  // An example has no fields, so it could not test a rule that needs them.
-  const isKept = kept !== examples && kept.length <= limits.examples && rule.when.fields === undefined
+  const fields = rule.when.fields && { fields: fieldsFor(rule) }
+  const kept = withExamples(examples, [{ text, severity: example.severity, ...fields }])
+  const isKept = kept.length > examples.length && kept.length <= limits.examples
   return {
     ...change,
     ...(rule.do !== 'ring' && rule.when.contains && { confirm: [{ position, text }] }),
