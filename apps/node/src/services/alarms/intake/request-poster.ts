@@ -52,6 +52,13 @@ interface StoredRequest {
   spooledUntil: number | null
 }
 
+interface Turn {
+  fingerprint: string
+  /** The end of the earlier reports with other content. */
+  after: Promise<void> | undefined
+  done: Promise<void>
+}
+
 type Store = (id: string | undefined) => Promise<PostedView>
 
 /** Whether a node keeps the report if it cannot store it. The sender of any other message is only told to retry. */
@@ -63,6 +70,8 @@ export class RequestPoster {
   readonly #history: History
   /** By report ID, the first attempts without an answer. An outage may have spooled their reports meanwhile. */
   readonly #writing = new Map<string, Promise<void>>()
+  /** By fault, its latest unanswered requests. */
+  readonly #turns = new Map<string, Turn>()
 
   constructor(options: RequestPosterOptions, history: History) {
     this.#o = options
@@ -72,9 +81,23 @@ export class RequestPoster {
   /** @param defaultId the message's ID if neither the sender nor the history gives one */
   post(alarm: Requested, caller: Caller, defaultId?: string): Promise<PostedView> {
     const store: Store = (id = defaultId) => postReport(this.#o, alarm, this.#messageOf(alarm, id), caller)
-    const posting = this.#postOnce(alarm, store, false)
+    const start = () => this.#postOnce(alarm, store, false)
+    const posting = isAlarm(alarm) ? this.#inTurn(alarm, start) : start()
     const forget = () => void this.#writing.delete(alarm.id)
     this.#writing.set(alarm.id, posting.then(forget, forget))
+    return posting
+  }
+
+  /** Checking a retry can take a second write, which must not follow a newer report about the same fault. Equal reports need not wait for each other. */
+  #inTurn(alarm: Requested, start: () => Promise<PostedView>): Promise<PostedView> {
+    const { programId, request, key, fingerprint } = alarm
+    const fault = `${programId} ${request.channel} ${key}`
+    const last = this.#turns.get(fault)
+    const after = last?.fingerprint === fingerprint ? last.after : last?.done
+    const posting = after ? after.then(start) : start()
+    const forget = () => void (this.#turns.get(fault) === turn && this.#turns.delete(fault))
+    const turn: Turn = { fingerprint, after, done: Promise.allSettled([last?.done, posting]).then(forget) }
+    this.#turns.set(fault, turn)
     return posting
   }
 

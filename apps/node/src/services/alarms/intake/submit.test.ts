@@ -298,6 +298,24 @@ test.each([
   ).toBe(expected)
 })
 
+test('a retry is not stored again behind the newer report that followed it', async () => {
+  const facility = new TestFacility()
+  const node = facility.start({ sleepsTakeTime: false })
+  const report = (text) => request(node, facility, { text, ack, key: 'unit-1' })
+  facility.isolated.add(1)
+  await expect(report('Pump A failed')).rejects.toThrow(HoldfastError)
+  facility.isolated.clear()
+  facility.clock.advance(1000)
+  await node.drained()
+  const stall = Promise.withResolvers<void>()
+  facility.stall = stall.promise
+  const requests = [report('Pump A failed'), report('Pump B failed')]
+  await new Promise(setImmediate)
+  stall.resolve()
+  await Promise.all(requests)
+  expect(facility.texts()).toEqual(['Pump A failed', 'Pump B failed'])
+})
+
 test('an alarm whose attempt timed out after its commit is not stored again', async () => {
   const facility = new TestFacility()
   const node = facility.start({ sleepsTakeTime: false })
