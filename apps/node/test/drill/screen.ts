@@ -62,6 +62,18 @@ function reportAlarms({ container, labels }: { container: string; labels: string
   }).observe(document, { subtree: true, childList: true, characterData: true })
 }
 
+/** Runs in the page. Reports each listed alarm that is not yet stored, and thus has no answer button. */
+function reportUnstored(): void {
+  const reported = new Set<string>()
+  setInterval(() => {
+    for (const item of document.querySelectorAll('li')) {
+      if (!item.textContent.includes('Not yet stored') || reported.has(item.textContent)) continue
+      reported.add(item.textContent)
+      if (item.checkVisibility()) Reflect.get(window, 'onUnstored')(item.innerText)
+    }
+  }, 500)
+}
+
 export const signIn = (context: BrowserContext, origin: string, name: string) =>
   context.request.post(`${origin}/trpc/auth.login`, {
     headers: { origin },
@@ -214,6 +226,8 @@ export class Screen {
       this.#record(text.replace(previews, ''), 'reminder'),
     )
     await page.exposeFunction('onAlarm', (text: string) => this.#recordOnce(text.replace(previews, '')))
+    await page.exposeFunction('onUnstored', (text: string) => this.#record(text, 'list', false))
+    await page.addInitScript(reportUnstored)
     await page.addInitScript(reportSounds, banner)
     await page.addInitScript(reportAlarms, { container, labels: Object.values(buttonLabels) })
     await this.#load(origin)
@@ -231,7 +245,7 @@ export class Screen {
   }
 
   /** A sound does not tell whether its alarm is new, so it is recorded as a reminder. */
-  #record(text: string, kind: 'reminder' | 'list'): string {
+  #record(text: string, kind: 'reminder' | 'list', hasButton = kind === 'list'): string {
     const { run, person } = this.#o
     const rings = kind === 'reminder'
     return run.ledger.record('shown', {
@@ -241,7 +255,7 @@ export class Screen {
       text,
       kind,
       rings,
-      hasButton: !rings,
+      hasButton,
     }).id
   }
 

@@ -39,8 +39,10 @@ function* findingsOf(
     const [start, end] = [startOf(index), startOf(index + 1)]
     const previous = phases[index - 1]?.people ?? []
     for (const { device, person, place, expected } of history.devices) {
-      // The notice of a new duty lists the taken faults, but is none of their rings.
-      const own = rings.filter((each) => each.device === device && !each.text.includes('You are on duty as'))
+      // The notice of a new duty lists the taken faults, but is none of their rings. A mention may be grouped with such a notice.
+      const own = rings.filter(
+        (each) => each.device === device && (isMention || !each.text.includes('You are on duty as')),
+      )
       const outages = [origin, changedAt, undefined].flatMap((from) => history.separated(from, place))
       if (people.includes(person)) {
         const due = lastedAt(subtract(intersect(expected, [{ start: at, end }]), outages), afterMs + graceMs)

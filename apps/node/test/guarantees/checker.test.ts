@@ -128,7 +128,10 @@ const breaching: Record<Rule, Shift[]> = {
   ],
   'wrong-taker': [both().press(5).press(25, 'd2').end('acknowledged', { takenBy: 'bo' })],
   'recipient-not-rung': [rung().join(100, 'bo'), new Shift().show(50)],
-  'silent-without-quorum': [new Shift({ node: 'n1' }).loseQuorum().show(61)],
+  'silent-without-quorum': [
+    new Shift({ node: 'n1' }).loseQuorum().show(61),
+    new Shift({ node: 'n1' }).loseQuorum().show(5, { rings: false }).show(61),
+  ],
   'audience-not-rung': [
     onDuty().audience(100, ['bo']).show(140, { person: 'bo' }),
     onDuty().audience(100, ['bo']).show(101, { person: 'bo', text: '1 new alarm' }),

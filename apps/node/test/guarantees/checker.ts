@@ -191,7 +191,15 @@ function* withoutQuorum(fault: Fault, history: History, { graceMs }: CheckOption
       )
     }),
   )
-  if (isOwed && !displays.some(({ rings, at }) => rings && at <= end))
+  // A screen sounds once for all its alarms, and lists their texts.
+  const hasRung = displays.some(
+    (display) =>
+      display.at <= end &&
+      history.shown.some(
+        ({ device, rings, at }) => device === display.device && rings && at >= display.at && at <= end,
+      ),
+  )
+  if (isOwed && !hasRung)
     yield ['silent-without-quorum', `it rang nobody before the quorum returned at ${end}`]
 }
 
