@@ -1,7 +1,8 @@
-/** `npm run test:drill`: runs the set-ups at the same time, and prints their tallies. See docs/internals/testing.md. */
+/** `npm run test:drill`: runs 1 set-up per core at a time, and prints their tallies. See docs/internals/testing.md. */
 import { spawn } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
+import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { sumTallies } from '../guarantees/tally.ts'
@@ -101,8 +102,14 @@ const { names, ...options } = readOptions()
 const freeSlot = await takeSlot(import.meta.filename)
 console.log(`Seed ${options.seed}`)
 const browser = await launchBrowser()
-const results = await Promise.all(
-  names.map((name) => (name === 'failover' ? drillInLab(options) : drill(name, browser, options))),
+const results: DrillResult[] = []
+// A set-up needs about 1 core. With less, the pages and pagers miss the checker's time limits.
+const waiting = names.toSorted((a, b) => Number(b === 'failover') - Number(a === 'failover')).values()
+await Promise.all(
+  Array.from({ length: availableParallelism() }, async () => {
+    for (const name of waiting)
+      results.push(await (name === 'failover' ? drillInLab(options) : drill(name, browser, options)))
+  }),
 )
 await browser.close()
 await freeSlot()
