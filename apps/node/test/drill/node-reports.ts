@@ -63,10 +63,11 @@ export async function recordFinalStates(run: RunContext, { endpoints, channels }
       for (const message of messages) run.note(`stored at ${name}: ${JSON.stringify(message)}`)
       for (const [marker, all] of Map.groupBy(byChannel.get(channel) ?? [], (sent) => sent.marker))
         for (const [index, sent] of all.entries()) {
-          // Equipment does not choose a message ID.
+          // Equipment does not choose a message ID, and a node may leave out its repeat while the alarm is still open.
+          const own = messages.filter(({ body }) => body.includes(marker))
           const message =
             sent.told === 'nothing'
-              ? messages.filter(({ body }) => body.includes(marker))[index]
+              ? (own[index] ?? own.find(({ alarm }) => (alarm?.closed?.at ?? Infinity) > sent.at))
               : messages.find(({ id }) => id === (sent.edits ?? sent.id))
           ledger.record('final', { message: sent.id, place, ...stateOf(message?.alarm) })
         }
