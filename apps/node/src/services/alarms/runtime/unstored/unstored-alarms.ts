@@ -142,6 +142,7 @@ export class UnstoredAlarms implements Part {
     const now = this.#o.clock.monotonic()
     for (const [nodeId, { goneAt = now }] of this.#heard)
       if (now - goneAt > unstoredLimits.orphanMs) this.#heard.delete(nodeId)
+    this.#escalations.settleUnposted()
     const lists = [this.#own, ...[...this.#heard.values()].map(({ list }) => list)]
     if (
       this.copies.isEmpty &&

@@ -52,6 +52,8 @@ export class UnstoredEscalations {
   readonly #remembered = lru<string, { timer: string; steps: Map<string, Step> }>(maxRemembered)
   /** By timer, whether its latest alarm still escalates. */
   readonly #isActive = lru<string, boolean>(maxRemembered)
+  /** By their own alarm IDs, the steps of stored alarms that have rung and are not posted yet. */
+  readonly #unposted = lru<string, { original: string; copy: string }>(maxRemembered)
   #reports = new Map<string, ListedReport>()
 
   constructor(options: UnstoredEscalationsOptions) {
@@ -75,6 +77,17 @@ export class UnstoredEscalations {
     const { listed, omitted } = withinLimits(due, ({ report }) => report())
     this.#reports = new Map(listed.map(([, report]) => [report.id, report]))
     return { alarms: [...this.#reports.values()], omitted }
+  }
+
+  /** An answer can be stored before the step that has already rung. That step is never posted, so its rings go to the alarm's timeline. */
+  settleUnposted(): void {
+    const { liveAlarms, timeline } = this.#o
+    for (const [id, { original, copy }] of [...this.#unposted]) {
+      const isPosted = liveAlarms.overlay.get(copy) !== undefined
+      if (!isPosted && liveAlarms.overlay.get(original)?.closed === null) continue
+      if (!isPosted) timeline.onStored(id, original)
+      this.#unposted.delete(id)
+    }
   }
 
   /** A stored alarm continues the deadline and the steps of its unstored one, and its timeline gets their rings. */
@@ -118,9 +131,11 @@ export class UnstoredEscalations {
       for (let step = Math.max(1, due - policy.steps.length + 1); step <= due; step++)
         for (const target of steps[step - 1]?.targets.filter((id) => directory.channels.has(id)) ?? []) {
           const clientId = escalationClientId(subjectOf(alarm, chain.help), step, target)
-          if (liveAlarms.overlay.get(alarmId({ from, id: clientId })) !== undefined) continue
+          const copy = alarmId({ from, id: clientId })
+          if (liveAlarms.overlay.get(copy) !== undefined) continue
           const id = `unstored-${clientId}`
           this.#remembered.get(alarm.id)?.steps.set(id, { id, from, step, target })
+          if (!listed.unstored) this.#unposted.set(alarmId({ from, id }), { original: alarm.id, copy })
           const create = (): ListedReport => {
             const reason = { step, help: chain.help, missing: [...plan.missing(current)] }
             const { body, nodeText } = bodyFields(
