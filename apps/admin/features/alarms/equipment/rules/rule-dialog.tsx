@@ -151,6 +151,14 @@ export function RuleDialog({ program: { channels }, view, target, onClose }: Rul
               options={actionOptions}
             />
           </div>
+          {lacksKey(current.action, undefined, example) && faultOptions.length > 0 && (
+            <SelectField
+              field={form.field('ends')}
+              label={t`Fault that it ends`}
+              help={t`Both rules get the same alarm key, and leave out the measurements in their texts.`}
+              options={[{ value: 0, label: t`Choose a rule that rings` }, ...faultOptions]}
+            />
+          )}
           <PhrasesField field={form.field('phrases')} />
           <FieldConditions field={form.field('fields')} example={example?.fields ?? {}} />
           <div className={css.pair}>
@@ -177,14 +185,6 @@ export function RuleDialog({ program: { channels }, view, target, onClose }: Rul
               <SelectField field={form.field('channel')} label={t`Channel`} options={channelOptions} />
             )}
           </div>
-          {lacksKey(current.action, undefined, example) && faultOptions.length > 0 && (
-            <SelectField
-              field={form.field('ends')}
-              label={t`Fault that it ends`}
-              help={t`Both rules get the same alarm key, and leave out the measurements in their texts.`}
-              options={[{ value: 0, label: t`Choose a rule that rings` }, ...faultOptions]}
-            />
-          )}
           {hasKey(current.action) && (
             <KeyField field={form.field('key')} action={current.action} view={view} example={example} />
           )}
