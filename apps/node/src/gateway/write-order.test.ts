@@ -61,6 +61,7 @@ function clientAndNode({ isGateway }: { isGateway: boolean }) {
     conversations: { perform: send } as unknown as Conversations,
     typing: { tell: () => {} },
     lost: null,
+    spool: { keep: () => null, watch: () => null, retriedId: () => undefined },
   })
   const push = (text: string) => down.push(JSON.parse(text))
   const connection = { inflight: 0, order: new WriteOrder(), push } as unknown as Connection
