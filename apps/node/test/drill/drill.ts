@@ -48,6 +48,7 @@ export async function drill(
   const save = (file: string, lines: string[]) =>
     writeFileSync(join(logFolder, `${name}-${file}`), lines.join('\n'))
 
+  let readAt = Infinity
   await run.task('drill', async () => {
     const setup = await setups[name](run)
     run.cleanup.defer(() => {
@@ -82,6 +83,7 @@ export async function drill(
       run.errors.push(`still open in ${channelName}: ${text}`)
     await failovers?.recordLinesInFlight()
     await recordFinalStates(run, setup)
+    readAt = Date.now()
     await recordTimelines(run.ledger, [setup.endpoints[0].owner.api], {
       retry: (request) => run.retry(request),
     })
@@ -93,7 +95,7 @@ export async function drill(
     run.ledger.entries.map(({ kind, entry }) => JSON.stringify([kind, entry])),
   )
   const { tally, breaches } = check(run.ledger, { graceMs })
-  const timelines = compareTimelines(run.ledger, tolerances)
+  const timelines = compareTimelines(run.ledger, { ...tolerances, readAt })
   console.log(
     `${name}: the timelines state ${timelines.matched} of the rings, with ${timelines.differences.length} differences`,
   )

@@ -70,6 +70,8 @@ export interface Tolerances {
   deadConnectionMs: number
   /** A killed node loses the rings that it has not stored. */
   crashMs: number
+  /** When the reading of the timelines began. An open roll call rings on. */
+  readAt?: number
 }
 
 const within = (at: number, from: number, until: number): boolean => from <= at && at <= until
@@ -88,6 +90,8 @@ class Comparison {
   readonly #tolerances: Tolerances
   /** By marker. The alarms of 1 fault show each other's texts, when it returns before its acknowledgement. */
   readonly #faults = new Map<string, string>()
+  /** By fault, its first report. A monitor's alert can join an alarm that has rung before. */
+  readonly #sentAt = new Map<string, number>()
   /** The markers that were sent while a clock was wrong. A timeline has the time of its node's clock. */
   readonly #untimed: Set<string>
 
@@ -95,9 +99,11 @@ class Comparison {
     const [sent, clocks] = [ledger.all('sent'), ledger.all('clock')]
     this.#ledger = ledger
     this.#tolerances = tolerances
-    for (const { marker, sender, channel, key, edits } of sent) {
+    for (const { marker, sender, channel, key, edits, at } of sent) {
       const original = sent.find(({ id }) => id === edits)?.marker ?? marker
-      this.#faults.set(marker, key ? `${sender} ${channel} ${key}` : original)
+      const fault = key ? `${sender} ${channel} ${key}` : original
+      this.#faults.set(marker, fault)
+      this.#sentAt.getOrInsert(fault, at)
     }
     this.#untimed = new Set(
       sent.flatMap(({ at, marker }) => (clocks.findLast((each) => each.at <= at)?.isWrong ? marker : [])),
@@ -105,7 +111,15 @@ class Comparison {
   }
 
   compare(device: string, shown: Display[], stated: Recorded[], changes: Entry<'device'>[]): void {
-    const { delayMs, deadConnectionMs } = this.#tolerances
+    const { delayMs, deadConnectionMs, readAt = Infinity } = this.#tolerances
+    /** A device notices a dead connection only after a time without any data. */
+    const wasDead = (from: number) =>
+      changes.some(
+        ({ isConnected, at }) =>
+          !isConnected &&
+          within(at, from, from + deadConnectionMs) &&
+          !shown.some((each) => within(each.at, from, at)),
+      )
     const wasCut = (from: number, until = from) =>
       changes.some(
         ({ isConnected, at }) => !isConnected && at - delayMs <= until && from <= at + deadConnectionMs,
@@ -116,23 +130,31 @@ class Comparison {
         displays.set(fault, [...(displays.get(fault) ?? []), display])
     for (const fault of new Set(this.#faults.values())) {
       const own = displays.get(fault) ?? []
+      const sentAt = this.#sentAt.get(fault) ?? 0
       const ownRings = stated.filter(({ markers }) =>
         markers.some((marker) => this.#faults.get(marker) === fault),
       )
       const differ = (text: string) => this.differences.push(`${device}, ${fault}: ${text}`)
       const rung = own.filter(({ rings }) => rings)
-      for (const display of rung)
+      for (const display of rung.filter(({ at }) => at < readAt))
         if (ownRings.some((ring) => this.#covers(ring, display))) this.matched += 1
         // A tab sounds again by itself, so a lost record of its first display is never made up.
         else if (!this.#crashed((isPager(display) ? display : (own[0] ?? display)).at, display.at))
           differ(`it rang at ${display.at}, which no timeline states`)
       for (const ring of ownRings)
         for (const at of new Set([ring.at, ring.at + ring.lengthMs]))
-          if (!own.some((display) => this.#shows(display, ring, at)) && !wasCut(at))
+          if (
+            at >= sentAt &&
+            !own.some((display) => this.#shows(display, ring, at)) &&
+            !wasCut(at) &&
+            !wasDead(at)
+          )
             differ(`a timeline states a ring at ${at}, which it did not show`)
       const [from = 0, until = 0] = [rung[0]?.at, rung.at(-1)?.at]
       // A group may show an alarm together with its escalation, or with another alarm of its fault.
       const isCountable =
+        until < readAt &&
+        ownRings.every(({ at }) => at >= sentAt) &&
         new Set(ownRings.map(({ alarm }) => alarm)).size === 1 &&
         own.every((each) => isPager(each) && each.kind !== 'escalation')
       const times = ownRings.reduce((sum, ring) => sum + ring.times, 0)
