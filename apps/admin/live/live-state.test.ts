@@ -2,6 +2,7 @@ import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { expect, test } from 'vitest'
 import { emptyConversation } from './channels/conversation.ts'
 import { allUnread } from './channels/preferences.ts'
+import { unreadText } from './channels/unread.ts'
 import {
   expireTyping,
   initialState,
@@ -17,7 +18,6 @@ import {
   onTyping,
   setConversation,
   typingMs,
-  unreadText,
 } from './live-state.ts'
 
 const id = 'ch_00000000000000000001'

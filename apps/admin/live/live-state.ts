@@ -4,13 +4,11 @@
  */
 import type { Gap } from '@holdfast/api/client'
 import { hasEnded, isSameMessage } from '@holdfast/api/client/queued'
-import { mentionsAfter, mergedMentions } from '@holdfast/api/client/unread-mentions'
 import type { ChannelState, CoreLinkState, Entry, ServerFrame } from '@holdfast/api/contract/frames'
-import { limits } from '@holdfast/api/contract/limits'
 import type { QuietHours } from '@holdfast/api/contract/preferences'
-import { isChange } from '@holdfast/api/contract/protocol'
 import { type Conversation, reachesHead, receive } from './channels/conversation.ts'
-import { mergeLast, withLast } from './channels/last-message.ts'
+import { withLast } from './channels/last-message.ts'
+import { isMessageOfOthers, newest, readUpTo, withEntry } from './channels/unread.ts'
 import { discard, keep, type Sends, settle } from './outbox/sends.ts'
 
 type ReadyFrame = Extract<ServerFrame, { t: 'ready' }>
@@ -107,43 +105,6 @@ export function withoutStored(state: LiveState, hasStoredChannels: boolean, open
   }
 }
 
-/** The node's word, except for what has come or been read here since. */
-function newest(known: ChannelState | undefined, told: ChannelState): ChannelState {
-  if (known === undefined) return { ...told }
-  const head = Math.max(known.head, told.head)
-  const read = Math.max(known.read, told.read)
-  const isAhead = known.head > told.head || (known.head === told.head && known.read > told.read)
-  const left = head - Math.max(read, told.floor - 1)
-  return {
-    ...mergeLast(known, told),
-    ...mergedMentions(known, told),
-    head,
-    read,
-    unread: Math.max(0, Math.min(isAhead ? known.unread : told.unread, left)),
-  }
-}
-
-/** The last entry that needs no reading: read, or no longer there to be read. */
-export const lastRead = ({ read, floor }: ChannelState): number => Math.max(read, floor - 1)
-
-/** Counts again after reading up to `read`: exactly where the entries are loaded, otherwise at most what is left. */
-function readUpTo(state: LiveState, channel: ChannelState, read: number): ChannelState {
-  if (read <= channel.read) return channel
-  const entries = state.conversations.get(channel.id)?.entries ?? []
-  const isLoaded = (entries[0]?.seq ?? read + 2) <= read + 1 && (entries.at(-1)?.seq ?? 0) >= channel.head
-  const unread = isLoaded
-    ? entries.filter((entry) => entry.seq > read && countsAsUnread(entry, state.me?.id)).length
-    : Math.min(channel.unread, Math.max(0, channel.head - read))
-  return { ...channel, read, unread }
-}
-
-function isMessageOfOthers(entry: Entry, me: string | undefined): boolean {
-  return !isChange(entry.kind) && entry.from !== me && !entry.data?.imported
-}
-
-const countsAsUnread = (entry: Entry, me: string | undefined): boolean =>
-  isMessageOfOthers(entry, me) && !entry.data?.threadOnly
-
 /** A new state of the connection; `since` moves only when the state does. */
 export function onLink(
   state: LiveState,
@@ -173,26 +134,6 @@ export function onChannel(state: LiveState, frame: ChannelFrame, now = 0): LiveS
       ? { ...frame.channel, ...(now > 0 && { activeAt: now }) }
       : newest(state.channels.get(id), frame.channel)
   return { ...state, channels: withKey(state.channels, id, channel) }
-}
-
-/** What counts as read by itself: what I wrote, and changes to messages, when everything before was read. */
-function readsItself(channel: ChannelState, entry: Entry, me: string | undefined): boolean {
-  return channel.read >= entry.seq - 1 && !isMessageOfOthers(entry, me)
-}
-
-function withEntry(channel: ChannelState, entry: Entry, user: LiveState['me']): ChannelState {
-  const me = user?.id
-  const head = Math.max(channel.head, entry.seq)
-  const read = readsItself(channel, entry, me) ? Math.max(channel.read, entry.seq) : channel.read
-  // What the node has named as its newest it has counted.
-  const isUnread = entry.seq > Math.max(channel.head, read) && countsAsUnread(entry, me)
-  return {
-    ...withLast(channel, [entry]),
-    ...mentionsAfter(channel, entry, user),
-    head,
-    read,
-    unread: isUnread ? channel.unread + 1 : channel.unread,
-  }
 }
 
 export const onCoreLink = (state: LiveState, coreLink: CoreLinkState | null): LiveState => ({
@@ -329,12 +270,6 @@ export function setConversation(state: LiveState, channel: string, conversation:
 
 export function dropConversation(state: LiveState, channel: string): LiveState {
   return { ...state, conversations: withoutKey(state.conversations, channel) }
-}
-
-/** How many messages are unread, in words; null for none. */
-export function unreadText(unread: number): string | null {
-  if (unread <= 0) return null
-  return unread < limits.unreadMessages ? String(unread) : `${limits.unreadMessages - 1}+`
 }
 
 /** The text for screen readers must not outlast an edit or a deletion. */

@@ -6,7 +6,7 @@ import { confirmLeave } from '../components/dialogs/unsaved-changes.ts'
 import { useRouter } from '../lib/failover/use-router.ts'
 import { paths } from '../lib/paths.ts'
 import { allUnread } from '../live/channels/preferences.ts'
-import { unreadText } from '../live/live-state.ts'
+import { unreadText } from '../live/channels/unread.ts'
 import { useLiveOr } from '../live/use-messaging.tsx'
 
 const useUnread = () => {

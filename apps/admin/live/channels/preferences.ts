@@ -5,7 +5,8 @@ import {
   type UnreadThread,
   withQueuedPreferences,
 } from '@holdfast/api/contract/preferences'
-import { type LiveState, lastRead } from '../live-state.ts'
+import type { LiveState } from '../live-state.ts'
+import { lastRead } from './unread.ts'
 
 type Source = Pick<LiveState, 'channels' | 'waiting'>
 

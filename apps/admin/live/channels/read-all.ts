@@ -11,9 +11,10 @@ import type { Client } from '@holdfast/api/client'
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import { type PreferenceChange, withChange } from '@holdfast/api/contract/preferences'
 import { type Items, readJson } from '../../lib/storage/items.ts'
-import { type LiveState, lastRead } from '../live-state.ts'
+import type { LiveState } from '../live-state.ts'
 import { preferencesOf } from './preferences.ts'
 import type { ReadReceipts } from './read-receipts.ts'
+import { lastRead } from './unread.ts'
 
 /** The unread parts of a channel at the time of the request. */
 interface Target {

@@ -12,7 +12,7 @@ import { paths } from '../../lib/paths.ts'
 import { markTitle } from '../../lib/title-mark.ts'
 import { channelTitle } from '../../live/channels/channel-looks.tsx'
 import { allUnread, flagsOf, isOneToOne } from '../../live/channels/preferences.ts'
-import { unreadText } from '../../live/live-state.ts'
+import { unreadText } from '../../live/channels/unread.ts'
 import { MessagingContext, useIsWatched, useLiveOr } from '../../live/use-messaging.tsx'
 import { type NewMessage, watchNewMessages } from './new-messages.ts'
 

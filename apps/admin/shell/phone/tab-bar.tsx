@@ -15,7 +15,7 @@ import { useRouter } from '../../lib/failover/use-router.ts'
 import { changeQuery, usePageQuery } from '../../lib/navigation/page-query.ts'
 import { paths } from '../../lib/paths.ts'
 import { allUnread } from '../../live/channels/preferences.ts'
-import { unreadText } from '../../live/live-state.ts'
+import { unreadText } from '../../live/channels/unread.ts'
 import { useLiveOr } from '../../live/use-messaging.tsx'
 import css from './tab-bar.module.css'
 

@@ -5,7 +5,7 @@ import { AtIcon } from '@patternfly/react-icons/dist/esm/icons/at-icon'
 import { closePanel, openPanel } from '../../../components/chat/panel-address.ts'
 import { SidebarLink } from '../../../components/chat/sidebar-link.tsx'
 import { usePageQuery } from '../../../lib/navigation/page-query.ts'
-import { unreadText } from '../../../live/live-state.ts'
+import { unreadText } from '../../../live/channels/unread.ts'
 import { useLiveOr } from '../../../live/use-messaging.tsx'
 import { useUnreadMentions } from './seen-mentions.ts'
 

@@ -17,7 +17,8 @@ import { editedData } from '@holdfast/api/contract/message-data'
 import { nodeNow } from '../../../lib/clock.ts'
 import type { Items } from '../../../lib/storage/items.ts'
 import { waitsForReading } from '../../../live/channels/read-receipts.ts'
-import { type LiveState, lastRead, type WaitingMessage } from '../../../live/live-state.ts'
+import { lastRead } from '../../../live/channels/unread.ts'
+import type { LiveState, WaitingMessage } from '../../../live/live-state.ts'
 import { StoredKeys } from '../../../live/offline/stored-keys.ts'
 
 const retryMs = 5_000
