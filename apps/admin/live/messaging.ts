@@ -14,6 +14,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { replaceEqualDeep } from '@tanstack/react-query'
+import { createStore, type StoreApi } from 'zustand/vanilla'
 import { nodeNow } from '../lib/clock.ts'
 import { noteReadOnly } from '../lib/connection/read-only.ts'
 import { browserItems } from '../lib/storage/items.ts'
@@ -91,7 +92,7 @@ export class Messaging {
   storedConversation: ((channel: string) => Conversation | undefined) | null = null
   readonly #client: Client
   readonly #isCluster: () => boolean
-  readonly #listeners = new Set<() => void>()
+  readonly #store: StoreApi<LiveState>
   readonly #nextId = createMessageIds()
   /** Channel ids by when they were opened, oldest first. */
   readonly #opened = new Set<string>()
@@ -99,7 +100,6 @@ export class Messaging {
   readonly #loading = new Set<string>()
   /** What cancels a message with files, by its id. */
   readonly #cancels = new Map<string, AbortController>()
-  #state: LiveState
   #endings: (() => void)[] = []
   #isStopped = false
   /** Whether the channel list comes from the browser's store. */
@@ -114,11 +114,15 @@ export class Messaging {
     this.reading = new ReadReceipts(client, state, update)
     this.readAll = new ReadAll({ client, reading: this.reading, state, update, storage: browserItems })
     this.unsent = unsent
-    this.#state = initialState(Date.now(), unsent.sends)
+    this.#store = createStore(() => initialState(Date.now(), unsent.sends))
   }
 
   get state(): LiveState {
-    return this.#state
+    return this.#store.getState()
+  }
+
+  get #state(): LiveState {
+    return this.#store.getState()
   }
 
   /** Time since the last message from any node. */
@@ -126,10 +130,7 @@ export class Messaging {
     return this.#client.silentMs
   }
 
-  readonly subscribe = (listener: () => void): (() => void) => {
-    this.#listeners.add(listener)
-    return () => this.#listeners.delete(listener)
-  }
+  readonly subscribe = (listener: () => void): (() => void) => this.#store.subscribe(listener)
 
   /** Follows the client's events until `stop`. */
   start(): void {
@@ -474,13 +475,12 @@ export class Messaging {
     const next = change(this.#state)
     if (next === this.#state) return
     const before = this.#state.sends
-    this.#state = next
+    this.#store.setState(next, true)
     if (next.sends !== before) {
       this.unsent.setSends(next.sends)
       const left = new Set(idsWithFiles(next.sends))
       for (const id of idsWithFiles(before)) if (!left.has(id)) this.uploads.drop(id)
     }
-    for (const listener of this.#listeners) listener()
   }
 }
 
