@@ -6,10 +6,8 @@ import { api, noteFailure } from '../../lib/api.ts'
 import { markUnreachable, responds } from '../../lib/connection/reachability.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { nodeAccess } from '../../lib/failover/current-node.ts'
+import { prepareFile } from '../../lib/pictures/prepare.ts'
 import type { SendFile } from './file-upload.ts'
-
-/** Larger photos than any camera makes are not looked into. */
-const photoBytesMax = 256 * 1024 ** 2
 
 /** Loaded with the first file, so that the page does not carry it. */
 const loadUploader = () =>
@@ -36,7 +34,8 @@ async function loadAgain(cause: unknown): ReturnType<typeof loadUploader> {
  */
 export const sendFile: SendFile = async (original, { name, type, signal, ...options }) => {
   const [{ upload }, { provingKey }, { previewOf }, { uploadStack }] = await loadUploader().catch(loadAgain)
-  const placeless = await withoutPlace(original, type)
+  const prepared = await prepareFile(new File([original], name, { type }))
+  const placeless = prepared.kind === 'cleaned' ? prepared.content : null
   const content = placeless === null || options.keepsPlace ? original : placeless
   const small = await previewOf(content, type)
   const isPicture = kindOfFile(type) === 'picture'
@@ -71,23 +70,4 @@ export const removeFile = (id: string): void => void api.files.remove.mutate({ i
 /** A picture whose preview is refused is sent all the same. */
 function withoutPreview(error: unknown): undefined {
   if (!(error instanceof HoldfastError)) throw error
-}
-
-/** The photo without its place; null: it has none, or is no photo. */
-async function withoutPlace(photo: Blob, type: string): Promise<Blob | null> {
-  const clean = await cleaners[type]?.()
-  if (clean === undefined || photo.size > photoBytesMax) return null
-  const parts = clean(new Uint8Array(await photo.arrayBuffer()))
-  return parts === null ? null : new Blob(parts, { type })
-}
-
-type Clean = (photo: Uint8Array<ArrayBuffer>) => Uint8Array<ArrayBuffer>[] | null
-const heif = async () => (await import('../../lib/pictures/heif.ts')).withoutPlaceInHeif
-const cleaners: Partial<Record<string, () => Promise<Clean>>> = {
-  'image/jpeg': async () => (await import('../../lib/pictures/jpeg.ts')).withoutPlace,
-  'image/webp': async () => (await import('../../lib/pictures/webp.ts')).withoutAbout,
-  'image/png': async () => (await import('../../lib/pictures/png.ts')).withoutPlaceInPng,
-  'image/heic': heif,
-  'image/heif': heif,
-  'image/avif': heif,
 }
