@@ -6,8 +6,8 @@ import { UnsentAlarms, useUnsentAlarms } from '../features/alarms/banner/unsent-
 import { useBannerSize } from '../features/alarms/banner/use-banner-size.ts'
 import { useRinger } from '../features/alarms/ringer/use-ringer.ts'
 import { useRings } from '../features/alarms/ringer/use-rings.ts'
-import { useAlarms } from '../features/alarms/store/use-alarms.ts'
 import { Banners } from '../features/messaging/urgent/banners.tsx'
+import { useAlarms } from '../live/alarms/use-alarms.ts'
 
 /** The banners, sound and desktop notifications for alarms and urgent messages, on every page. */
 export function UrgentAlert() {

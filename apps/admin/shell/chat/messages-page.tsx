@@ -7,23 +7,25 @@ import { DialogHost } from '../../components/chat/dialogs.tsx'
 import { showMessage } from '../../components/chat/panel-address.ts'
 import { OnDemand } from '../../components/failures/on-demand.tsx'
 import { useToasts } from '../../components/notice/toasts.tsx'
-import { useDutyRoles } from '../../features/alarms/duty/use-duty-roles.ts'
-import { useSilences } from '../../features/alarms/store/use-silences.ts'
 import { ConversationView } from '../../features/messaging/conversation/conversation-view.tsx'
 import { useMessageLinks } from '../../features/messaging/forward/use-message-links.ts'
 import { usePreloadedPopups } from '../../features/messaging/menus/lazy-popups.tsx'
 import { NothingOpen } from '../../features/messaging/panes/nothing-open.tsx'
+import { AlarmSlotsContext } from '../../features/messaging/slots/alarm-slots.ts'
 import { trpc } from '../../lib/api.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { changeQuery, usePageQuery } from '../../lib/navigation/page-query.ts'
 import { screenOf } from '../../lib/navigation/screens.ts'
 import { paths } from '../../lib/paths.ts'
+import { useSilences } from '../../live/alarms/use-silences.ts'
 import { channelTitle } from '../../live/channels/channel-looks.tsx'
+import { useDutyRoles } from '../../live/duty/use-duty-roles.ts'
 import { MessagingContext, useLive } from '../../live/use-messaging.tsx'
 import { NewsAnnouncer } from '../news/news-announcer.tsx'
 import { TabBar } from '../phone/tab-bar.tsx'
 import { useBackStack } from '../phone/use-back-stack.ts'
 import { Sidebar } from '../sidebar/sidebar.tsx'
+import { alarmSlots } from './alarm-slots.tsx'
 import css from './layout.module.css'
 import { isPanel, Panel } from './panels.tsx'
 import { ChatSkeleton } from './skeleton.tsx'
@@ -49,7 +51,7 @@ export function MessagesPage() {
   useBackStack()
   usePreloadedPopups()
   return (
-    <>
+    <AlarmSlotsContext value={alarmSlots}>
       {messaging === null ? (
         <div className={css.layout}>
           <ChatSkeleton />
@@ -65,7 +67,7 @@ export function MessagesPage() {
       )}
       {/* Outside the chat, which is mounted again when enrolling this browser replaces the connection. */}
       <DialogHost />
-    </>
+    </AlarmSlotsContext>
   )
 }
 

@@ -5,6 +5,8 @@ import { Trans } from '@lingui/react/macro'
 import { useNow } from '../../../components/hooks/use-now.ts'
 import { formatDateTime } from '../../../lib/format.ts'
 import { shorten } from '../../../lib/text/shorten.ts'
+import { isCleared, isRevised } from '../../../live/alarms/alarm.ts'
+import { useAlarms } from '../../../live/alarms/use-alarms.ts'
 import { channelTitle } from '../../../live/channels/channel-looks.tsx'
 import { usePerson } from '../../../live/people/people.ts'
 import { useEntryText } from '../../../live/use-entry-text.ts'
@@ -16,8 +18,6 @@ import { Countdown, groupedText, revisionText, shortTime } from '../card/alarm-s
 import { Attachments } from '../card/attachments.tsx'
 import { EarlierTexts, SummaryTitle } from '../card/earlier-texts.tsx'
 import type { AlarmItem, MessageItem } from '../ringer/ring-list.ts'
-import { isCleared, isRevised } from '../store/alarm.ts'
-import { useAlarms } from '../store/use-alarms.ts'
 
 /** A longer alarm gets a smaller font. Of a longer message, the banner shows and reads out only this much. */
 const shortCharacters = 200

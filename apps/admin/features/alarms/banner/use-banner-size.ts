@@ -2,8 +2,8 @@
 import { useContext, useState, useSyncExternalStore } from 'react'
 import { useOverlay } from '../../../components/dialogs/overlays.ts'
 import { usePageQuery } from '../../../lib/navigation/page-query.ts'
+import { isRollCall } from '../../../live/alarms/alarm.ts'
 import { RingerContext, useRinger } from '../ringer/use-ringer.ts'
-import { isRollCall } from '../store/alarm.ts'
 
 /** A phone in either orientation. */
 const phoneQuery = '(max-width: 48rem), (max-height: 30rem)'

@@ -1,6 +1,6 @@
 import { openPanel } from '../../../components/chat/panel-address.ts'
 import { paths } from '../../../lib/paths.ts'
-import type { Alarm, AlarmMessage } from '../store/alarm.ts'
+import type { Alarm, AlarmMessage } from '../../../live/alarms/alarm.ts'
 
 /** The address of the message with the alarm's current text. */
 export const messageUrl = ({ channel, seq, textSeq = seq }: Alarm): string =>

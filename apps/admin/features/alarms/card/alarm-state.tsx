@@ -4,9 +4,9 @@ import type { ReactNode } from 'react'
 import { useNow } from '../../../components/hooks/use-now.ts'
 import { nodeNow } from '../../../lib/clock.ts'
 import { formatDateTime, formatDuration, formatList, formatNumber, formatTime } from '../../../lib/format.ts'
-import { shownName } from '../../../lib/text/shown-name.ts'
+import { isolated, shownName } from '../../../lib/text/shown-name.ts'
+import { type Alarm, isRevised, isRollCall } from '../../../live/alarms/alarm.ts'
 import { dayKey } from '../../messaging/messages/timeline.ts'
-import { type Alarm, isRevised, isRollCall } from '../store/alarm.ts'
 import css from './alarms.module.css'
 import { answerLabel } from './answer-buttons.tsx'
 import { type Fault, isEscalation, stateOfFault } from './fault.ts'
@@ -19,9 +19,6 @@ export const shortTime = (at: number): string =>
 /** Beside an alarm's own time, a time on the same day needs no date. */
 const timeIn = (alarm: Alarm, at: number): string =>
   dayKey(at) === dayKey(alarm.at) ? formatTime(at) : formatDateTime(at)
-
-/** Isolates a name, which may be written in the other direction. */
-export const isolated = (name: string) => `\u2068${name}\u2069`
 
 export const groupedText = (count: number): string =>
   plural(count, { one: '# more message grouped', other: '# more messages grouped' })

@@ -2,8 +2,8 @@
 import { type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
 import { t } from '@lingui/core/macro'
 import { useContext } from 'react'
-import { type Answer, contentKey, isRollCall, possibleAnswers } from '../store/alarm.ts'
-import { AlarmsContext, useAlarms } from '../store/use-alarms.ts'
+import { type Answer, contentKey, isRollCall, possibleAnswers } from '../../../live/alarms/alarm.ts'
+import { AlarmsContext, useAlarms } from '../../../live/alarms/use-alarms.ts'
 import { GuardedButton } from './guarded-button.tsx'
 
 export function answerLabel(alarm: AlarmView, answer: Answer): string {

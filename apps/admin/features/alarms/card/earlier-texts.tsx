@@ -1,7 +1,7 @@
 'use client'
 import { t } from '@lingui/core/macro'
+import type { Alarm } from '../../../live/alarms/alarm.ts'
 import { EntryText } from '../../../live/use-entry-text.ts'
-import type { Alarm } from '../store/alarm.ts'
 import css from './alarms.module.css'
 
 export const SummaryTitle = ({ alarm }: { alarm: Alarm }) =>

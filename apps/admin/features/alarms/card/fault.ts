@@ -1,6 +1,6 @@
 import { type FaultState, type FaultView, faultStateOf } from '@holdfast/api/contract/fault-list'
 import type { Entry } from '@holdfast/api/contract/frames'
-import type { Alarm } from '../store/alarm.ts'
+import type { Alarm } from '../../../live/alarms/alarm.ts'
 
 /** An alarm, with the details that only the node's list has. */
 export type Fault = Alarm & Partial<Pick<FaultView, 'faultState' | 'returns' | 'escalation'>>

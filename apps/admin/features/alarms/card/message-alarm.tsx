@@ -1,29 +1,24 @@
 'use client'
-import type { Entry } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
-import { type ReactNode, useContext, useEffect } from 'react'
+import { useContext, useEffect } from 'react'
 import { Tag } from '../../../components/chat/tag.tsx'
 import { changeQuery } from '../../../lib/navigation/page-query.ts'
+import {
+  type Alarm,
+  type AlarmMessage,
+  isAlarmMessage,
+  isOpen,
+  isRevised,
+} from '../../../live/alarms/alarm.ts'
+import { AlarmsContext, useAlarms } from '../../../live/alarms/use-alarms.ts'
 import { useMessaging } from '../../../live/use-messaging.tsx'
 import { useSpokenText } from '../../messaging/rich-text/use-tree.ts'
-import { type Alarm, type AlarmMessage, isOpen, isRevised } from '../store/alarm.ts'
-import { AlarmsContext, useAlarms } from '../store/use-alarms.ts'
+import type { MessageAlarmProps } from '../../messaging/slots/alarm-slots.ts'
 import { messageUrl } from './addresses.ts'
 import { AlarmCard } from './alarm-card.tsx'
 import { AlarmText } from './alarm-text.tsx'
 import css from './alarms.module.css'
 import { stayedSilent } from './fault.ts'
-
-interface MessageAlarmProps {
-  entry: AlarmMessage & Pick<Entry, 'body' | 'data'>
-  tabIndex: number
-  /** The message's text and files. */
-  children: ReactNode
-}
-
-/** Such a message has no priority label and no receipt, because its card shows the priority and the answers. */
-export const isAlarmMessage = ({ data }: Pick<Entry, 'data'>): boolean =>
-  data?.ack !== undefined && !data.allClear
 
 /** The content of a stored or queued message: in its alarm's card, or with its all-clear and maintenance labels. */
 export function MessageAlarm(props: MessageAlarmProps) {

@@ -2,8 +2,8 @@
 import type { Entry } from '@holdfast/api/contract/frames'
 import { useContext, useEffect } from 'react'
 import { shorten } from '../../../lib/text/shorten.ts'
+import { AlarmsContext, useAlarms } from '../../../live/alarms/use-alarms.ts'
 import { useEntryText } from '../../../live/use-entry-text.ts'
-import { AlarmsContext, useAlarms } from '../store/use-alarms.ts'
 import css from './lists.module.css'
 
 const previewCharacters = 200

@@ -1,7 +1,7 @@
 import type { FaultState } from '@holdfast/api/contract/fault-list'
 import type { Priority } from '@holdfast/api/contract/names'
 import { t } from '@lingui/core/macro'
-import { useSilences } from '../store/use-silences.ts'
+import { useSilences } from '../../../live/alarms/use-silences.ts'
 import css from './alarms.module.css'
 import { type Fault, stateOfFault } from './fault.ts'
 

@@ -1,7 +1,7 @@
 'use client'
 import { t } from '@lingui/core/macro'
+import { useSilences } from '../../../live/alarms/use-silences.ts'
 import { useOperation } from '../../../live/use-operation.ts'
-import { useSilences } from '../store/use-silences.ts'
 import type { Fault } from './fault.ts'
 import { GuardedButton } from './guarded-button.tsx'
 import { useSilenceOf } from './state-label.tsx'

@@ -9,11 +9,11 @@ import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { useNow } from '../../../components/hooks/use-now.ts'
 import { trpc } from '../../../lib/api.ts'
 import { formatDuration } from '../../../lib/format.ts'
+import { holderNames, momentText } from '../../../live/duty/duty-text.ts'
+import { endOfDuty } from '../../../live/duty/roles.ts'
+import { reloadDuty, useDutyRoles } from '../../../live/duty/use-duty-roles.ts'
 import { usePerform } from '../../../live/use-operation.ts'
 import { useSession } from '../../../session/use-session.ts'
-import { holderNames, momentText } from '../duty/duty-text.ts'
-import { endOfDuty } from '../duty/roles.ts'
-import { reloadDuty, useDutyRoles } from '../duty/use-duty-roles.ts'
 
 const durationsMs = [1, 2, 4, 8, 12, 24].map((hours) => hours * 3_600_000)
 

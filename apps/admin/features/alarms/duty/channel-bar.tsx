@@ -11,10 +11,10 @@ import { changeQuery } from '../../../lib/navigation/page-query.ts'
 import { paths } from '../../../lib/paths.ts'
 import { isPaged } from '../../../live/channels/member-pages.ts'
 import { useMembers } from '../../../live/channels/use-members.ts'
+import { holderNames, nextText, untilText } from '../../../live/duty/duty-text.ts'
+import { firstRung } from '../../../live/duty/roles.ts'
 import { useSession } from '../../../session/use-session.ts'
 import css from './channel-bar.module.css'
-import { holderNames, nextText, untilText } from './duty-text.ts'
-import { firstRung } from './roles.ts'
 import { SilenceList, SilenceNames, silencesTitle } from './silence-list.tsx'
 
 const shownRoles = 2

@@ -4,8 +4,8 @@ import { t } from '@lingui/core/macro'
 import { formatList } from '../../../lib/format.ts'
 import { changeQuery } from '../../../lib/navigation/page-query.ts'
 import { paths } from '../../../lib/paths.ts'
+import { momentText } from '../../../live/duty/duty-text.ts'
 import css from './duty-status.module.css'
-import { momentText } from './duty-text.ts'
 import { useToday } from './use-today.ts'
 
 /** With several roles, the duty lasts until the last of them ends. */

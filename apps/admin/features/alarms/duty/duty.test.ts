@@ -1,9 +1,9 @@
 import { addDays } from '@holdfast/api/contract/date-text'
 import type { DutyRoleView } from '@holdfast/api/contract/duty'
 import { expect, test } from 'vitest'
+import { endOfDuty, firstRung } from '../../../live/duty/roles.ts'
+import { localDateTime } from '../../../live/duty/zoned-time.ts'
 import { rangeOf, shiftsOn, step } from '../duty-page/calendar/layout.ts'
-import { endOfDuty, firstRung } from './roles.ts'
-import { localDateTime } from './zoned-time.ts'
 
 const person = (id: string) => ({ id, name: id, displayName: id })
 

@@ -7,9 +7,9 @@ import { SidebarLink } from '../../../components/chat/sidebar-link.tsx'
 import { OnDemand } from '../../../components/failures/on-demand.tsx'
 import { changeQuery, usePageQuery } from '../../../lib/navigation/page-query.ts'
 import { paths } from '../../../lib/paths.ts'
-import { useSilences } from '../store/use-silences.ts'
-import { servesChannel } from './roles.ts'
-import { useDutyRoles, useOwnDuty } from './use-duty-roles.ts'
+import { useSilences } from '../../../live/alarms/use-silences.ts'
+import { servesChannel } from '../../../live/duty/roles.ts'
+import { useDutyRoles, useOwnDuty } from '../../../live/duty/use-duty-roles.ts'
 
 const loadBar = () => import('./channel-bar.tsx')
 const ChannelBar = lazy(async () => ({ default: (await loadBar()).ChannelBar }))

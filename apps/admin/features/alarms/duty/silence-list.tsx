@@ -7,14 +7,13 @@ import { useQuery } from '@tanstack/react-query'
 import { Fragment } from 'react'
 import { trpc } from '../../../lib/api.ts'
 import { shorten } from '../../../lib/text/shorten.ts'
-import { shownName } from '../../../lib/text/shown-name.ts'
+import { isolated, shownName } from '../../../lib/text/shown-name.ts'
+import { useAlarms } from '../../../live/alarms/use-alarms.ts'
+import { momentText } from '../../../live/duty/duty-text.ts'
 import { useEntryText } from '../../../live/use-entry-text.ts'
 import { useOperation } from '../../../live/use-operation.ts'
-import { isolated } from '../card/alarm-state.tsx'
 import css from '../card/alarms.module.css'
 import { GuardedButton } from '../card/guarded-button.tsx'
-import { useAlarms } from '../store/use-alarms.ts'
-import { momentText } from './duty-text.ts'
 
 const previewCharacters = 80
 

@@ -1,7 +1,7 @@
 'use client'
 import { useEffect, useState } from 'react'
 import { nodeNow } from '../../../lib/clock.ts'
-import { localDate } from './zoned-time.ts'
+import { localDate } from '../../../live/duty/zoned-time.ts'
 
 const checkMs = 60_000
 

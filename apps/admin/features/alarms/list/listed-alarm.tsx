@@ -2,13 +2,13 @@
 import { t } from '@lingui/core/macro'
 import { MenuItem } from '../../../components/chat/menu.tsx'
 import { changeQuery } from '../../../lib/navigation/page-query.ts'
+import type { Alarm } from '../../../live/alarms/alarm.ts'
 import { messageUrl } from '../card/addresses.ts'
 import { AlarmCard } from '../card/alarm-card.tsx'
 import { shortTime } from '../card/alarm-state.tsx'
 import { AlarmText } from '../card/alarm-text.tsx'
 import type { Fault } from '../card/fault.ts'
 import { AlarmMaintenanceItem } from '../maintenance/entry-points.tsx'
-import type { Alarm } from '../store/alarm.ts'
 import css from './list.module.css'
 
 interface ListedAlarmProps {

@@ -11,8 +11,8 @@ import {
   searchTextOf,
   wordMatcher,
 } from '@holdfast/api/contract/fault-list'
+import { type Alarm, isOpen } from '../../../live/alarms/alarm.ts'
 import { type Fault, stateOfFault } from '../card/fault.ts'
-import { type Alarm, isOpen } from '../store/alarm.ts'
 
 export type ListQuery = Partial<FaultsQuery>
 

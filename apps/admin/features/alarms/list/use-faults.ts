@@ -4,9 +4,9 @@ import type { FaultCounts, FaultPage } from '@holdfast/api/contract/fault-list'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useContext, useMemo } from 'react'
 import { trpc } from '../../../lib/api.ts'
+import { AlarmsContext, useAlarms } from '../../../live/alarms/use-alarms.ts'
 import { useLiveOr } from '../../../live/use-messaging.tsx'
 import type { Fault } from '../card/fault.ts'
-import { AlarmsContext, useAlarms } from '../store/use-alarms.ts'
 import { type ListQuery, mergeFaults } from './merge-faults.ts'
 
 export interface Faults extends Pick<FaultPage, 'next' | 'sources'> {

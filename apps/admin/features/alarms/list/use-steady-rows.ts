@@ -10,8 +10,8 @@ import {
   useState,
 } from 'react'
 import { useHeld } from '../../../components/hooks/use-held.ts'
+import { AlarmsContext } from '../../../live/alarms/use-alarms.ts'
 import type { Fault } from '../card/fault.ts'
-import { AlarmsContext } from '../store/use-alarms.ts'
 
 type List = RefObject<HTMLElement | null>
 

@@ -1,19 +1,20 @@
 'use client'
-import type { ChannelMembership } from '@holdfast/api/contract/channels'
 /** The controls that start maintenance, for a channel's managers. */
+
+import type { ChannelMembership } from '@holdfast/api/contract/channels'
+import type { Entry } from '@holdfast/api/contract/frames'
 import { silenceRefusal } from '@holdfast/api/contract/permissions/sources'
 import { t } from '@lingui/core/macro'
 import { WrenchIcon } from '@patternfly/react-icons/dist/esm/icons/wrench-icon'
 import { lazy } from 'react'
 import { showDialog } from '../../../components/chat/dialogs.tsx'
 import { MenuItem } from '../../../components/chat/menu.tsx'
+import type { Alarm } from '../../../live/alarms/alarm.ts'
 import { useMembers } from '../../../live/channels/use-members.ts'
 import { usePerson } from '../../../live/people/people.ts'
 import { useUser } from '../../../session/use-permissions.ts'
-import type { AnyMessage } from '../../messaging/messages/queued.tsx'
 import { isEscalation } from '../card/fault.ts'
 import { useManagesAlarms } from '../policy/entry-points.tsx'
-import type { Alarm } from '../store/alarm.ts'
 import type { MaintenanceTarget } from './start-dialog.tsx'
 
 const StartDialog = lazy(async () => ({ default: (await import('./start-dialog.tsx')).StartDialog }))
@@ -38,7 +39,11 @@ function useMaySilence(sender: { isBuiltIn?: boolean | undefined } | undefined):
 export const ChannelMaintenanceItem = ({ detail }: { detail: ChannelMembership }) =>
   useManagesAlarms(detail) && <Item channel={detail.id} />
 
-export function MessageMaintenanceItem({ entry: { channel, from, data } }: { entry: AnyMessage }) {
+export function MessageMaintenanceItem({
+  entry: { channel, from, data },
+}: {
+  entry: Pick<Entry, 'channel' | 'from' | 'data'>
+}) {
   const source = useProgram(from)
   const isManager = useManagesAlarms(useMembers(channel).detail)
   const maySilence = useMaySilence(source)

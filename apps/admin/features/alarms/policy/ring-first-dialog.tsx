@@ -7,7 +7,7 @@ import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { CheckboxesField } from '../../../components/forms/choice-field.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
-import { useDutyRoles } from '../duty/use-duty-roles.ts'
+import { useDutyRoles } from '../../../live/duty/use-duty-roles.ts'
 import { savePolicy } from './use-policy.ts'
 
 const schema = z.object({ ringFirst: z.array(z.string()).max(dutyLimits.ringFirst) })

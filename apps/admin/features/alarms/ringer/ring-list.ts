@@ -1,8 +1,8 @@
 /** Everything that rings in this tab, in 1 list. */
 import type { Priority } from '@holdfast/api/contract/names'
+import { type Alarm, contentKey } from '../../../live/alarms/alarm.ts'
+import type { AlarmsState } from '../../../live/alarms/alarm-store.ts'
 import type { UrgentMessage } from '../../messaging/urgent/urgent-inbox.ts'
-import { type Alarm, contentKey } from '../store/alarm.ts'
-import type { AlarmsState } from '../store/alarm-store.ts'
 
 interface Ringable {
   key: string

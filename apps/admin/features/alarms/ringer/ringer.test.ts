@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { possibleAnswers } from '../store/alarm.ts'
-import { closed, message, tab as storeTab, view } from '../store/alarm-store-fixture.ts'
+import { possibleAnswers } from '../../../live/alarms/alarm.ts'
+import { closed, message, tab as storeTab, view } from '../../../live/alarms/alarm-store-fixture.ts'
 import { Ringer, repeatMs, silenceMs } from './ringer.ts'
 
 function tab(stored = new Map<string, string>()) {

@@ -6,9 +6,9 @@
  * 3. Silence stops the sound of the whole list. An alarm that the user can acknowledge rings again after 1 minute.
  */
 import type { Items } from '../../../lib/storage/items.ts'
+import type { AlarmStore } from '../../../live/alarms/alarm-store.ts'
 import { StoredKeys } from '../../../live/offline/stored-keys.ts'
 import type { UrgentInbox } from '../../messaging/urgent/urgent-inbox.ts'
-import type { AlarmStore } from '../store/alarm-store.ts'
 import { type RingItem, ringList } from './ring-list.ts'
 
 export const silenceMs = 60_000

@@ -4,7 +4,9 @@ import { t } from '@lingui/core/macro'
 import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
 import { IconButton } from '../../../components/chat/icon-button.tsx'
 import { Menu, MenuGroup, MenuItem } from '../../../components/chat/menu.tsx'
+import { toneOf } from '../../../live/alarms/alarm.ts'
 import type { Urgency } from '../../../live/outbox/draft.ts'
+import type { AlarmControlProps } from '../../messaging/slots/alarm-slots.ts'
 import css from './alarm-control.module.css'
 
 const defaultDeadlineMs = 600_000
@@ -40,8 +42,6 @@ export function urgencyTexts(urgency: Urgency) {
   return kinds[kind]
 }
 
-export const toneOf = ({ ack, priority }: Urgency) => (ack || priority === 'urgent' ? 'danger' : 'warning')
-
 /** A change between an alarm and a roll call keeps the deadline. */
 export function urgencyOf(kind: Kind, previous: Urgency | undefined): Urgency {
   if (previous !== undefined && kindOf(previous) === kind) return previous
@@ -50,11 +50,6 @@ export function urgencyOf(kind: Kind, previous: Urgency | undefined): Urgency {
   const ack: AckRequest =
     kind === 'rollCall' ? { withinMs, from: 'all', rollCall: true } : { withinMs, from: 'any' }
   return { priority: 'urgent', ack }
-}
-
-interface AlarmControlProps {
-  urgency: Urgency | undefined
-  onChange: (urgency: Urgency | undefined) => void
 }
 
 export function AlarmItems({ urgency, onChange }: AlarmControlProps) {

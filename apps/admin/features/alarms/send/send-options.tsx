@@ -9,21 +9,15 @@ import { IconButton } from '../../../components/chat/icon-button.tsx'
 import { Tag } from '../../../components/chat/tag.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { formatDuration, formatList, formatNumber } from '../../../lib/format.ts'
-import type { Urgency } from '../../../live/outbox/draft.ts'
+import { toneOf } from '../../../live/alarms/alarm.ts'
+import { useDutyRoles } from '../../../live/duty/use-duty-roles.ts'
+import type { SendOptionsProps } from '../../messaging/slots/alarm-slots.ts'
 import { RingsFirst } from '../duty/entry-points.tsx'
-import { useDutyRoles } from '../duty/use-duty-roles.ts'
 import css from './alarm-control.module.css'
-import { toneOf, urgencyTexts } from './alarm-control.tsx'
+import { urgencyTexts } from './alarm-control.tsx'
 
 const deadlinesMs = [1, 2, 5, 10, 15, 30, 60, 240, 480, 1440].map((minutes) => minutes * 60_000)
 const shownNames = 3
-
-interface SendOptionsProps {
-  channel: string
-  urgency: Urgency
-  onChange: (urgency: Urgency) => void
-  onClear: () => void
-}
 
 /** In the composer: the kind of the next message, its options, and the members who cannot be rung. */
 export function SendOptions({ channel, urgency, onChange, onClear }: SendOptionsProps) {

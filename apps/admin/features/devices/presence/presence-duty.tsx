@@ -3,9 +3,9 @@ import { t } from '@lingui/core/macro'
 import { Link } from '../../../components/link.tsx'
 import { formatNumber } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
+import { holderNames, nextText, untilText } from '../../../live/duty/duty-text.ts'
+import { useDutyRoles } from '../../../live/duty/use-duty-roles.ts'
 import css from '../../alarms/duty/duty.module.css'
-import { holderNames, nextText, untilText } from '../../alarms/duty/duty-text.ts'
-import { useDutyRoles } from '../../alarms/duty/use-duty-roles.ts'
 
 const shownRoles = 8
 

@@ -1,7 +1,7 @@
+import type { AlarmStore } from '../../../live/alarms/alarm-store.ts'
 import type { Messaging } from '../../../live/messaging.ts'
 import { unsentIds } from '../../../live/outbox/sends.ts'
 import { unsentAnnouncer } from '../../../live/outbox/unsent-locks.ts'
-import type { AlarmStore } from '../../alarms/store/alarm-store.ts'
 
 /** Tells every tab's sign-out about this tab's unsent messages and answers to alarms. Returns the function that ends this. */
 export function announceUnsent(messaging: Messaging, alarms: AlarmStore): () => void {

@@ -9,11 +9,11 @@ import { type KeyboardEvent, type ReactNode, type RefObject, useRef } from 'reac
 import { IconButton } from '../../../components/chat/icon-button.tsx'
 import { isInputMethodKey } from '../../../components/chat/input-method.ts'
 import { useIsPhone, useIsTouch } from '../../../components/hooks/use-media.ts'
+import { toneOf } from '../../../live/alarms/alarm.ts'
 import { typingMs } from '../../../live/live-state.ts'
 import type { Urgency } from '../../../live/outbox/draft.ts'
-import { AlarmControl, AlarmItems, toneOf } from '../../alarms/send/alarm-control.tsx'
-import { SendOptions } from '../../alarms/send/send-options.tsx'
 import { MessageQuote, Quote } from '../messages/quote.tsx'
+import { useAlarmSlots } from '../slots/alarm-slots.ts'
 import css from './composer.module.css'
 import { ComposerItems } from './composer-tools.tsx'
 import { WritingAids } from './writing-aids.tsx'
@@ -74,6 +74,7 @@ function Context({ channel, mode, onCancel }: { channel: string; mode: ComposerM
 /** The message field. Enter sends, except on a touch keyboard, which has no Shift+Enter. Escape leaves a reply or an edit. */
 export function Composer(props: ComposerProps) {
   const { text, urgency, mode, inputRef } = props
+  const { AlarmControl, AlarmItems, SendOptions } = useAlarmSlots()
   const [isPhone, isTouch] = [useIsPhone(), useIsTouch()]
   const lastTyping = useRef(0)
   const bytes = bytesOf(text)

@@ -21,12 +21,12 @@ import { useAuthors, usePerson } from '../../../live/people/people.ts'
 import { useAuthorOf } from '../../../live/people/use-authors.tsx'
 import { usePeerPresence } from '../../../live/presence/use-presence.ts'
 import { useIsWatched, useLive, useMessaging } from '../../../live/use-messaging.tsx'
-import { ChannelStatus } from '../../alarms/duty/entry-points.tsx'
 import { StatusMark } from '../../identity/profile/status-mark.tsx'
 import { useWriting } from '../composer/use-writing.tsx'
 import { markMentionsSeen } from '../mentions/seen-mentions.ts'
 import { BackButton } from '../panes/back-button.tsx'
 import { Loading } from '../panes/nothing-open.tsx'
+import { useAlarmSlots } from '../slots/alarm-slots.ts'
 import { UnreadThreadsBar } from '../threads/unread-threads.tsx'
 import { useThreadRedirect } from '../threads/use-thread-redirect.ts'
 import { type TimelineHandlers, TimelineView } from '../timeline/timeline-view.tsx'
@@ -48,6 +48,7 @@ interface ConversationViewProps {
 export const ConversationView = memo(function ConversationView(props: ConversationViewProps) {
   const { channel, jumpTo, onJump, onBack } = props
   const { id } = channel
+  const { ChannelStatus } = useAlarmSlots()
   const messaging = useMessaging()
   const toasts = useToasts()
   const me = useLive((state) => state.me?.id ?? '')

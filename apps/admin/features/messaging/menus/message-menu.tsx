@@ -7,12 +7,12 @@ import { TrashIcon } from '@patternfly/react-icons/dist/esm/icons/trash-icon'
 import { lazy } from 'react'
 import { showDialog } from '../../../components/chat/dialogs.tsx'
 import { MenuItem } from '../../../components/chat/menu.tsx'
-import { MessageMaintenanceItem } from '../../alarms/maintenance/entry-points.tsx'
 import { ShareItems } from '../forward/share-items.tsx'
 import type { MessageMenuProps } from '../messages/message-actions.ts'
 import { PinItem } from '../messages/pins.tsx'
 import { useMayChange } from '../messages/use-may-change.ts'
 import { MessagePreferenceItems } from '../preferences/menu-items.tsx'
+import { useAlarmSlots } from '../slots/alarm-slots.ts'
 
 const RemoveFileDialog = lazy(async () => ({
   default: (await import('../../files/attachments/remove-file-dialog.tsx')).RemoveFileDialog,
@@ -26,6 +26,7 @@ const removableFiles = (entry: MessageMenuProps['entry']) =>
 
 /** The items of a message's "More actions" menu, in their order. Each renders a `MenuItem` or nothing. */
 export function MessageMenuItems({ entry, actions }: MessageMenuProps) {
+  const { MessageAlarmItems } = useAlarmSlots()
   const mayEdit = useMayChange('edit', entry)
   const mayDelete = useMayChange('delete', entry)
   const files = removableFiles(entry)
@@ -34,7 +35,7 @@ export function MessageMenuItems({ entry, actions }: MessageMenuProps) {
       <ShareItems entry={entry} />
       <MessagePreferenceItems entry={entry} />
       <PinItem entry={entry} />
-      <MessageMaintenanceItem entry={entry} />
+      <MessageAlarmItems entry={entry} />
       {mayEdit && (
         <MenuItem icon={<PencilAltIcon />} onSelect={() => actions.edit(entry)}>
           {t`Edit`}

@@ -1,9 +1,9 @@
 'use client'
 import { isAccessNotice, messageChangeRefusal } from '@holdfast/api/contract/permissions/messages'
 import { dismissalRefusal } from '@holdfast/api/contract/permissions/sources'
+import { useAlarms } from '../../../live/alarms/use-alarms.ts'
 import { useLive } from '../../../live/use-messaging.tsx'
 import { useUser } from '../../../session/use-permissions.ts'
-import { useAlarms } from '../../alarms/store/use-alarms.ts'
 import type { AnyMessage } from './queued.tsx'
 
 export function useMayChange(action: 'edit' | 'delete', message: AnyMessage): boolean {

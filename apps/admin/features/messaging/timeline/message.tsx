@@ -8,12 +8,12 @@ import { memo, useContext, useState } from 'react'
 import css from '../../../components/chat/messages.module.css'
 import { Tag } from '../../../components/chat/tag.tsx'
 import { useLongPressFocus } from '../../../components/chat/use-long-press.ts'
+import { isAlarmMessage } from '../../../live/alarms/alarm.ts'
 import { preferencesOf } from '../../../live/channels/preferences.ts'
 import type { ChannelReceipts } from '../../../live/channels/receipts.ts'
 import type { Author } from '../../../live/people/author.tsx'
 import { useEntryText } from '../../../live/use-entry-text.ts'
 import { useLive } from '../../../live/use-messaging.tsx'
-import { isAlarmMessage, MessageAlarm } from '../../alarms/card/message-alarm.tsx'
 import { MessageFiles } from '../../files/attachments/message-files.tsx'
 import { AuthorName, AuthorPicture } from '../../identity/profile/author-name.tsx'
 import { QueuedLabels, useRevised } from '../messages/queued.tsx'
@@ -23,6 +23,7 @@ import { ReceiptMark } from '../messages/receipt-mark.tsx'
 import { ThreadLink, ThreadRoot } from '../messages/thread-links.tsx'
 import { clockTime, fullTime, importedText, writtenText } from '../messages/when.ts'
 import { SavedMark } from '../preferences/saved-mark.tsx'
+import { useAlarmSlots } from '../slots/alarm-slots.ts'
 import { MessageBody } from './message-body.tsx'
 import { MessageTools, type MessageToolsProps } from './tools.tsx'
 
@@ -59,6 +60,7 @@ function Doubt({ entry: { lostNode } }: { entry: Pick<Entry, 'lostNode'> }) {
 
 function Content({ entry, active, actions, hasReceipts }: MessageProps & { hasReceipts: boolean }) {
   const { body, files = [] } = entry
+  const { MessageAlarm } = useAlarmSlots()
   const text = useEntryText(body, entry)
   if (entry.deleted === true)
     return (

@@ -4,18 +4,19 @@ import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import css from '../../../components/chat/messages.module.css'
 import { useLongPressFocus } from '../../../components/chat/use-long-press.ts'
+import { isAlarmMessage } from '../../../live/alarms/alarm.ts'
 import type { WaitingMessage as Waiting } from '../../../live/live-state.ts'
 import type { PendingSend } from '../../../live/outbox/sends.ts'
 import { type Author, AuthorDisc } from '../../../live/people/author.tsx'
 import { useEntryText } from '../../../live/use-entry-text.ts'
 import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
-import { AckRequested, isAlarmMessage, MessageAlarm } from '../../alarms/card/message-alarm.tsx'
 import { MessageFiles } from '../../files/attachments/message-files.tsx'
 import { UploadList, useUploads } from '../../files/attachments/upload-list.tsx'
 import type { MessageActions } from '../messages/message-actions.ts'
 import { type AnyMessage, QueuedLabels, useRevised } from '../messages/queued.tsx'
 import { ReplyQuote } from '../messages/quote.tsx'
 import { ReactionBar } from '../messages/reactions.tsx'
+import { useAlarmSlots } from '../slots/alarm-slots.ts'
 import { messageKey } from '../urgent/urgent-inbox.ts'
 import { PriorityLabel } from './message.tsx'
 import { MessageBody } from './message-body.tsx'
@@ -37,6 +38,7 @@ interface PendingMessageProps {
 
 /** A message that the node has not acknowledged: on its way, or refused and why. */
 export function PendingMessage({ send, author, onRetry, onDiscard }: PendingMessageProps) {
+  const { AckRequested } = useAlarmSlots()
   const { uploads } = useMessaging()
   const files = useUploads(uploads, send.id)
   const isUploading = files.some((file) => file.id === null)
@@ -97,6 +99,7 @@ interface WaitingMessageProps {
 /** A message that is queued at this site. */
 export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }: WaitingMessageProps) {
   const { files = [] } = queued
+  const { MessageAlarm } = useAlarmSlots()
   const waitsHere = useWaitsHere()
   const entry = useRevised<Waiting & AnyMessage>(queued)
   const longPress = useLongPressFocus()

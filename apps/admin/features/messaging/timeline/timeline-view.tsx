@@ -16,6 +16,7 @@ import {
 } from 'react'
 import css from '../../../components/chat/messages.module.css'
 import { nodeNow } from '../../../lib/clock.ts'
+import { useAlarms } from '../../../live/alarms/use-alarms.ts'
 import { type Conversation, hasOlder } from '../../../live/channels/conversation.ts'
 import type { ChannelReceipts } from '../../../live/channels/receipts.ts'
 import { isQueuedInThread } from '../../../live/channels/reply-counts.ts'
@@ -24,11 +25,10 @@ import type { WaitingMessage as Waiting } from '../../../live/live-state.ts'
 import type { PendingSend } from '../../../live/outbox/sends.ts'
 import type { Author } from '../../../live/people/author.tsx'
 import { EntryText } from '../../../live/use-entry-text.ts'
-import { ShelvedFault } from '../../alarms/card/shelved-fault.tsx'
-import { useAlarms } from '../../alarms/store/use-alarms.ts'
 import type { MessageActions } from '../messages/message-actions.ts'
 import { closesGroup, timeline } from '../messages/timeline.ts'
 import { clockTime, dayTitle } from '../messages/when.ts'
+import { useAlarmSlots } from '../slots/alarm-slots.ts'
 import { useUrgent } from '../urgent/use-urgent.ts'
 import { useUrgentOpening } from '../urgent/use-urgent-opening.ts'
 import { Message } from './message.tsx'
@@ -105,6 +105,7 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
   const unqueued = listedSends.filter(
     ({ id }) => !queued.some((entry) => entry.id === id && entry.from === me),
   )
+  const { ShelvedFault } = useAlarmSlots()
   // An alarm's state arrives after its message, and changes the message's height.
   const alarms = useAlarms(({ all }) => all)
   const content = useMemo(

@@ -1,7 +1,7 @@
 'use client'
 import { createContext, useContext, useSyncExternalStore } from 'react'
-import { isCleared } from '../../alarms/store/alarm.ts'
-import { useAlarms } from '../../alarms/store/use-alarms.ts'
+import { isCleared } from '../../../live/alarms/alarm.ts'
+import { useAlarms } from '../../../live/alarms/use-alarms.ts'
 import { noUrgent, type UrgentInbox, type UrgentState } from './urgent-inbox.ts'
 
 export const UrgentContext = createContext<UrgentInbox | null>(null)

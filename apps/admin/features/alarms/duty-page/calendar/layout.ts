@@ -1,6 +1,6 @@
 /** The days of a week or a month, and the shifts that each of them lists. A date is `YYYY-MM-DD`. */
 import { addDays } from '@holdfast/api/contract/date-text'
-import { dayMs } from '../../duty/zoned-time.ts'
+import { dayMs } from '../../../../live/duty/zoned-time.ts'
 
 export const weekDays = 7
 /** A clock change makes a 24-hour shift last 25 hours. */

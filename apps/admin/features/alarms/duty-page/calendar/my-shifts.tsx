@@ -8,7 +8,7 @@ import { FailureAlert } from '../../../../components/failures/failure-alert.tsx'
 import { trpc } from '../../../../lib/api.ts'
 import { changeQuery } from '../../../../lib/navigation/page-query.ts'
 import { paths } from '../../../../lib/paths.ts'
-import { reloadDuty } from '../../duty/use-duty-roles.ts'
+import { reloadDuty } from '../../../../live/duty/use-duty-roles.ts'
 import { Grid, initialsOf, type Shift } from './grid.tsx'
 import { Navigation, useRange } from './navigation.tsx'
 

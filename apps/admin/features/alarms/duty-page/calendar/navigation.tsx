@@ -6,9 +6,9 @@ import { AngleRightIcon } from '@patternfly/react-icons/dist/esm/icons/angle-rig
 import { useState } from 'react'
 import { IconButton } from '../../../../components/chat/icon-button.tsx'
 import { TextButton } from '../../../../components/chat/text-button.tsx'
+import { datesTitle, monthTitle } from '../../../../live/duty/zoned-time.ts'
 import duty from '../../duty/duty.module.css'
 import { useToday } from '../../duty/use-today.ts'
-import { datesTitle, monthTitle } from '../../duty/zoned-time.ts'
 import css from './calendar.module.css'
 import { rangeOf, step, type View } from './layout.ts'
 

@@ -8,7 +8,7 @@ import { showDialog } from '../../../../components/chat/dialogs.tsx'
 import { api } from '../../../../lib/api.ts'
 import { changeQuery } from '../../../../lib/navigation/page-query.ts'
 import { paths } from '../../../../lib/paths.ts'
-import { reloadDuty } from '../../duty/use-duty-roles.ts'
+import { reloadDuty } from '../../../../live/duty/use-duty-roles.ts'
 
 const loadRoleDialogs = () => import('./role-dialogs.tsx')
 const CreateDialog = lazy(async () => ({ default: (await loadRoleDialogs()).CreateDialog }))

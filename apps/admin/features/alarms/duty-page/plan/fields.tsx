@@ -12,8 +12,8 @@ import { IconButton } from '../../../../components/chat/icon-button.tsx'
 import { FailureAlert } from '../../../../components/failures/failure-alert.tsx'
 import { CustomField, type FieldProps } from '../../../../components/forms/custom-field.tsx'
 import { trpc } from '../../../../lib/api.ts'
+import { personName } from '../../../../live/duty/duty-text.ts'
 import css from '../../duty/duty.module.css'
-import { personName } from '../../duty/duty-text.ts'
 
 const shownMembers = 8
 

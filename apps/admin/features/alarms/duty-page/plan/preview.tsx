@@ -6,9 +6,9 @@ import { t } from '@lingui/core/macro'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useSettled } from '../../../../components/hooks/use-settled.ts'
 import { api } from '../../../../lib/api.ts'
+import { holderNames, momentText, warningText } from '../../../../live/duty/duty-text.ts'
 import { RenderedText } from '../../../../live/use-node-text.ts'
 import text from '../../duty/duty.module.css'
-import { holderNames, momentText, warningText } from '../../duty/duty-text.ts'
 import css from './grid/grid.module.css'
 
 const settleMs = 400

@@ -7,8 +7,8 @@ import { Confirm } from '../../../../components/chat/confirm.tsx'
 import { showDialog } from '../../../../components/chat/dialogs.tsx'
 import { useToasts } from '../../../../components/notice/toasts.tsx'
 import { failureOf } from '../../../../lib/errors.ts'
+import { isolated } from '../../../../lib/text/shown-name.ts'
 import { usePerform } from '../../../../live/use-operation.ts'
-import { isolated } from '../../card/alarm-state.tsx'
 import { GuardedButton } from '../../card/guarded-button.tsx'
 
 /** The roll call in which the user may mark people as safe; null: there is none. */

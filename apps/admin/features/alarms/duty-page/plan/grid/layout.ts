@@ -1,6 +1,6 @@
 /** The grid wraps after each week, so that a cycle of 28 days needs no horizontal scrolling on a desktop. */
 import type { DutyPlan } from '@holdfast/api/contract/duty'
-import { zonedTime } from '../../../duty/zoned-time.ts'
+import { zonedTime } from '../../../../../live/duty/zoned-time.ts'
 
 export type PlanRow = DutyPlan['rows'][number]
 

@@ -2,7 +2,7 @@ import { addDays } from '@holdfast/api/contract/date-text'
 import type { DutyPlan } from '@holdfast/api/contract/duty'
 import { t } from '@lingui/core/macro'
 import type { ReactNode } from 'react'
-import { dateTitle } from '../../../duty/zoned-time.ts'
+import { dateTitle } from '../../../../../live/duty/zoned-time.ts'
 import css from './grid.module.css'
 import { hoursText, type Position, weeksOf } from './layout.ts'
 

@@ -1,7 +1,7 @@
 import type { DeviceKey } from '@holdfast/api/client/device-key'
-import { api, liveQueries, queryClient, trpc } from '../../../lib/api.ts'
-import { otherNodes } from '../../../lib/connection/other-nodes.ts'
-import { loadFailover } from '../../../lib/failover/current-node.ts'
+import { api, liveQueries, queryClient, trpc } from '../../lib/api.ts'
+import { otherNodes } from '../../lib/connection/other-nodes.ts'
+import { loadFailover } from '../../lib/failover/current-node.ts'
 import type { Unstored, UnstoredSources } from './unstored-alarms.ts'
 
 const membersFreshMs = 30_000

@@ -2,7 +2,7 @@
 
 import { dateAt, wallTimeText } from '@holdfast/api/contract/date-text'
 import { localTimeZone } from '@holdfast/api/contract/time-zone'
-import { i18n } from '../../../lib/i18n.ts'
+import { i18n } from '../../lib/i18n.ts'
 
 export const dayMs = 86_400_000
 

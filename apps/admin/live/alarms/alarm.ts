@@ -20,6 +20,13 @@ export interface Alarm extends AlarmView {
 
 export type AlarmMessage = Pick<Entry, 'channel' | 'from' | 'id'> & { seq?: number | undefined }
 
+/** Such a message has no priority label and no receipt, because its card shows the priority and the answers. */
+export const isAlarmMessage = ({ data }: Pick<Entry, 'data'>): boolean =>
+  data?.ack !== undefined && !data.allClear
+
+export const toneOf = ({ ack, priority }: { priority: Priority; ack?: unknown }): 'danger' | 'warning' =>
+  ack || priority === 'urgent' ? 'danger' : 'warning'
+
 /** It is ringing or cleared, so it waits for an acknowledgement. */
 export const isOpen = (alarm: AlarmView): boolean => isUnacknowledged(alarm.state)
 

@@ -1,10 +1,9 @@
 import type { DutyPerson, DutyRoleView, DutySource, DutyWarning } from '@holdfast/api/contract/duty'
 import type { UnreachableReason } from '@holdfast/api/contract/reach'
 import { t } from '@lingui/core/macro'
-import { nodeNow } from '../../../lib/clock.ts'
-import { formatList } from '../../../lib/format.ts'
-import { shownName } from '../../../lib/text/shown-name.ts'
-import { isolated } from '../card/alarm-state.tsx'
+import { nodeNow } from '../../lib/clock.ts'
+import { formatList } from '../../lib/format.ts'
+import { isolated, shownName } from '../../lib/text/shown-name.ts'
 import { localDate, zonedDateTime, zonedTime } from './zoned-time.ts'
 
 export const sourceTitles: Record<DutySource, string> = {

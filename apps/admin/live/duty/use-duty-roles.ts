@@ -2,7 +2,7 @@
 import type { DutyRoleView } from '@holdfast/api/contract/duty'
 import type { OwnDuty } from '@holdfast/api/contract/duty-shifts'
 import { useQuery } from '@tanstack/react-query'
-import { queryClient, trpc } from '../../../lib/api.ts'
+import { queryClient, trpc } from '../../lib/api.ts'
 
 const noRoles: DutyRoleView[] = []
 
