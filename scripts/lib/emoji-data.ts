@@ -15,7 +15,7 @@ interface Emoji {
   skins?: { emoji: string; tone: number | number[] }[]
 }
 
-/** The same list is in apps/admin/features/messaging/emoji/emoji-grid.tsx. */
+/** The same list is in apps/admin/live/emoji/emoji-grid.tsx. */
 const locales = ['en', 'de', 'es', 'fr']
 const { resolve } = createRequire(new URL('../../apps/admin/package.json', import.meta.url))
 const rgiEmoji = /^\p{RGI_Emoji}$/v

@@ -18,7 +18,7 @@ it('every event of the audit log has its words on the Audit page and its row in 
       .flatMap(({ text }) => [...text.matchAll(eventName)].map(([, action]) => action)),
   )
   expect(written.size).toBeGreaterThan(30)
-  const folder = join(repoRoot, 'apps/admin/features/audit/actions')
+  const folder = join(repoRoot, 'apps/admin/components/audit')
   const page = readdirSync(folder)
     .filter((name) => name === 'action-text.ts' || name.endsWith('-actions.ts'))
     .map((name) => readFileSync(join(folder, name), 'utf8'))

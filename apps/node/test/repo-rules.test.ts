@@ -202,6 +202,28 @@ describe('the layers of the UI', () => {
     expect(misplaced.map(({ path }) => path)).toEqual([])
   })
 
+  it('a domain imports only from those after it, in the order that the design documents state', () => {
+    const order = [
+      'audit',
+      'cluster',
+      'operations',
+      'network',
+      'alarms',
+      'messaging',
+      'files',
+      'devices',
+      'identity',
+    ]
+    const rankOf = (path: string) => order.indexOf(path.split('/')[3] ?? '')
+    const fromFeatures = imports.filter(({ from }) => inFeatures(from))
+    expect(fromFeatures.filter(({ from }) => rankOf(from) === -1)).toEqual([])
+    expect(fromFeatures.filter(({ from, to }) => inFeatures(to) && rankOf(to) < rankOf(from))).toEqual([])
+    for (const path of ['ARCHITECTURE.md', 'apps/admin/DESIGN.md'])
+      expect(readFileSync(join(repoRoot, path), 'utf8')).toContain(
+        order.map((name) => `\`${name}\``).join(', '),
+      )
+  })
+
   it('no features import each other in a cycle, not even by type or lazily', () => {
     const between = imports.filter(({ from, to }) => inFeatures(from) && inFeatures(to))
     expect(groupCycles(between, featureOf)).toEqual([])

@@ -9,8 +9,8 @@ import { Menu } from '../../components/chat/menu.tsx'
 import { SidebarLink } from '../../components/chat/sidebar-link.tsx'
 import { OnDemand } from '../../components/failures/on-demand.tsx'
 import { LazyPopup } from '../../features/messaging/menus/lazy-popups.tsx'
-import { useInbox } from '../../features/messaging/notices/use-inbox.ts'
 import frameCss from '../../features/messaging/panes/frame.module.css'
+import { useInbox } from '../../features/operations/inbox/use-inbox.ts'
 import { useRouter } from '../../lib/failover/use-router.ts'
 import { paths } from '../../lib/paths.ts'
 import { AuthorDisc } from '../../live/people/author.tsx'
@@ -18,7 +18,7 @@ import { useAllowed, useSession } from '../../session/use-session.ts'
 import css from './sidebar.module.css'
 
 const InboxDrawer = lazy(async () => ({
-  default: (await import('../../features/messaging/notices/inbox-drawer.tsx')).InboxDrawer,
+  default: (await import('../../features/operations/inbox/inbox-drawer.tsx')).InboxDrawer,
 }))
 
 /** The switch to the console for staff, the account menu and the inbox of account notices. */

@@ -4,7 +4,7 @@ import type { InputsView } from '@holdfast/api/contract/node-config'
 import { useQueries } from '@tanstack/react-query'
 import { trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
-import { type NodeRow, useNodes } from '../../cluster/node/use-nodes.ts'
+import { type NodeRow, useNodes } from '../../../live/nodes/use-nodes.ts'
 
 /** A site's link may be slow or metered, so it is polled often only during a test. */
 const refreshMs = { usual: 2000, idleSite: 60_000 } as const

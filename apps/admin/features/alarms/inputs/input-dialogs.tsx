@@ -8,7 +8,7 @@ import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
-import { useChangeSetting } from '../../operations/node-settings/change-setting.ts'
+import { useChangeSetting } from '../../../live/nodes/change-setting.ts'
 import { inputTitles, isPort } from './input-text.ts'
 
 interface InputDialogProps {

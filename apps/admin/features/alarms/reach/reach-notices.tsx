@@ -7,11 +7,11 @@ import { Notice, NoticeButton } from '../../../components/notice/notice.tsx'
 import { alarmSession } from '../../../lib/auth/alarm-session.ts'
 import { signedOutCodes } from '../../../lib/errors.ts'
 import { formatDate, formatTime } from '../../../lib/format.ts'
+import { enableSound } from '../../../live/notifications/alarm-sound.ts'
+import { alarmsStoppedTitle, useAlarmsStoppedSound } from '../../../live/notifications/alarms-stopped.ts'
+import { useIsSoundBlocked } from '../../../live/notifications/use-sound-blocked.ts'
 import { useLiveOr } from '../../../live/use-messaging.tsx'
 import { useAllowed, useSession } from '../../../session/use-session.ts'
-import { enableSound } from '../../messaging/notifications/alarm-sound.ts'
-import { alarmsStoppedTitle, useAlarmsStoppedSound } from '../../messaging/notifications/alarms-stopped.ts'
-import { useIsSoundBlocked } from '../../messaging/notifications/use-sound-blocked.ts'
 
 const RenewDialog = lazy(async () => ({
   default: (await import('../../identity/sign-in/renew-dialog.tsx')).RenewDialog,

@@ -1,6 +1,6 @@
 /** Tells the node whether this tab can sound an alarm. The protocol is in the node's gateway/sound-probe.ts. */
 import type { Client } from '@holdfast/api/client'
-import { enableSound, isSoundEnabled, onSoundChange } from '../../messaging/notifications/alarm-sound.ts'
+import { enableSound, isSoundEnabled, onSoundChange } from '../../../live/notifications/alarm-sound.ts'
 
 /** Opening the audio device blocks the page briefly, so the first check waits up to this long for an idle moment. */
 const idleTimeoutMs = 500

@@ -5,14 +5,14 @@ import { paths } from '../../../lib/paths.ts'
 import { isRevised } from '../../../live/alarms/alarm.ts'
 import { AlarmsContext } from '../../../live/alarms/use-alarms.ts'
 import { channelTitle } from '../../../live/channels/channel-looks.tsx'
-import { MessagingContext } from '../../../live/use-messaging.tsx'
 import {
   enableSound,
   onSoundEnabled,
   playAlarm,
   playAlarmChime,
-} from '../../messaging/notifications/alarm-sound.ts'
-import { announceUrgent, closeNotifications } from '../../messaging/notifications/system-notifications.ts'
+} from '../../../live/notifications/alarm-sound.ts'
+import { announceUrgent, closeNotifications } from '../../../live/notifications/system-notifications.ts'
+import { MessagingContext } from '../../../live/use-messaging.tsx'
 import { useOpen } from '../../messaging/urgent/use-open.ts'
 import { UrgentContext } from '../../messaging/urgent/use-urgent.ts'
 import { messageUrl, recipientsUrl } from '../card/addresses.ts'

@@ -6,6 +6,7 @@ import { Trans } from '@lingui/react/macro'
 import { CodeBlock, CodeBlockCode, Content, ExpandableSection } from '@patternfly/react-core'
 import { DownloadIcon } from '@patternfly/react-icons/dist/esm/icons/download-icon'
 import { useMutation } from '@tanstack/react-query'
+import { actionMeaning } from '../../../components/audit/action-text.ts'
 import { BusyButton } from '../../../components/busy-button.tsx'
 import { CopyableText } from '../../../components/copyable-text.tsx'
 import { Facts } from '../../../components/details/facts.tsx'
@@ -16,7 +17,6 @@ import { downloadText } from '../../../lib/download.ts'
 import { formatDateTime, formatNumber } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
 import { useAllowed } from '../../../session/use-session.ts'
-import { actionMeaning } from '../actions/action-text.ts'
 
 /** The page that shows a target, told by the kind of its id. */
 function TargetLink({ target }: { target: string }) {

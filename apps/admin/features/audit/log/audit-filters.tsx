@@ -9,10 +9,10 @@ import {
   ToggleGroup,
   ToggleGroupItem,
 } from '@patternfly/react-core'
+import { actionAreas } from '../../../components/audit/action-text.ts'
 import { FilterSelect, TableToolbar } from '../../../components/tables/table-toolbar.tsx'
 import { useAllowed } from '../../../session/use-session.ts'
 import { PersonPicker, type Picked } from '../../identity/pickers/person-picker.tsx'
-import { actionAreas } from '../actions/action-text.ts'
 import css from './audit.module.css'
 import { anyTime, type ChosenRange, ranges, rangeWords } from './time-range.ts'
 

@@ -3,7 +3,7 @@
 import { plural, t } from '@lingui/core/macro'
 import { PageSection, ToggleGroup, ToggleGroupItem } from '@patternfly/react-core'
 import { UserCheckIcon } from '@patternfly/react-icons/dist/esm/icons/user-check-icon'
-import { useMemo, useState } from 'react'
+import { type ReactNode, useMemo, useState } from 'react'
 import { Ellipsis } from '../../../components/ellipsis.tsx'
 import { Link } from '../../../components/link.tsx'
 import { PageHeader } from '../../../components/page/page-header.tsx'
@@ -26,7 +26,6 @@ import {
 import { useLivePresence } from '../../../live/presence/use-live-presence.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { PresenceDevices } from './presence-devices.tsx'
-import { PresenceDuty } from './presence-duty.tsx'
 
 const filters: { filter: PresenceFilter; word: string }[] = [
   { filter: 'all', word: t`All` },
@@ -95,7 +94,7 @@ function columnsFor(mayWrite: boolean, maySeePeople: boolean, isPrograms: boolea
 }
 
 /** Who is here right now, from which device and site, and how long ago everybody else was. */
-export function PresencePage() {
+export function PresencePage({ duty }: { duty: ReactNode }) {
   const may = useAllowed()
   const directory = useDirectory()
   const { error } = directory
@@ -149,7 +148,7 @@ export function PresencePage() {
         status={<LiveMark status={live.status} isLoaded={live.people !== null} />}
       />
       <PageSection hasBodyWrapper={false}>
-        {may('duty.list') && <PresenceDuty />}
+        {may('duty.list') && duty}
         <DataTable
           label={t`Presence`}
           columns={columnsFor(may('channels.direct'), may('people.get'), showsPrograms)}

@@ -5,7 +5,7 @@ import { RelativeTime } from '../../../components/relative-time.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import type { Column } from '../../../components/tables/data-table.tsx'
 import { type CsvColumns, csvTime } from '../../../components/tables/export-button.tsx'
-import { platformOf } from './platform-of.ts'
+import { platformOf } from '../../../lib/text/platform-of.ts'
 
 const text = (
   key: string,

@@ -21,10 +21,10 @@ import { TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
+import { platformOf } from '../../../lib/text/platform-of.ts'
 import { useAllowed, useSession } from '../../../session/use-session.ts'
 import { ApprovalCode } from './approval-code.tsx'
 import { parseTags } from './parse-tags.ts'
-import { platformOf } from './platform-of.ts'
 
 /** Resolves when the pages that show devices have the user's own change. */
 export const refreshDevices = () =>

@@ -17,10 +17,10 @@ import { RelativeTime } from '../../../components/relative-time.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { formatDateTime } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
+import { platformOf } from '../../../lib/text/platform-of.ts'
 import { shownName } from '../../../lib/text/shown-name.ts'
 import { ApprovalCode } from './approval-code.tsx'
 import { holderOf } from './device-dialogs.tsx'
-import { platformOf } from './platform-of.ts'
 
 /** A certificate that ends within this is pointed out. */
 const expiresSoonMs = 30 * 24 * 3600_000

@@ -6,10 +6,10 @@ import { Trans } from '@lingui/react/macro'
 import { Button, ExpandableSection } from '@patternfly/react-core'
 import { Ellipsis } from '../../../components/ellipsis.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
+import { platformOf } from '../../../lib/text/platform-of.ts'
 import { ApprovalCode } from './approval-code.tsx'
 import { holderOf } from './device-dialogs.tsx'
 import css from './devices.module.css'
-import { platformOf } from './platform-of.ts'
 
 interface PendingDevicesProps {
   devices: DeviceView[]

@@ -3,10 +3,10 @@
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Card, CardBody, CardTitle, Stack, StackItem } from '@patternfly/react-core'
+import type { ReactNode } from 'react'
 import { Facts } from '../../../components/details/facts.tsx'
 import { roleTitles } from '../../../lib/text/role-titles.ts'
 import { useAllowed, useSession } from '../../../session/use-session.ts'
-import { PagersCard } from '../../alarms/pagers/pagers-card.tsx'
 import { FactorsCard } from '../factors/factors-card.tsx'
 import { sourceText, useOwnProviders } from '../identities/providers.ts'
 import { RenewCodes } from '../recovery/renew-codes.tsx'
@@ -15,7 +15,7 @@ import { ChangePasswordForm } from './change-password-form.tsx'
 import { SessionsTable } from './sessions-table.tsx'
 
 /** The user's own account: profile, password, second factors, pagers, sessions and recovery codes. */
-export function AccountTab() {
+export function AccountTab({ pagers }: { pagers: ReactNode }) {
   const session = useSession()
   const may = useAllowed()
   const providers = useOwnProviders()
@@ -61,11 +61,7 @@ export function AccountTab() {
       <StackItem>
         <FactorsCard />
       </StackItem>
-      {may('pagers.mine') && (
-        <StackItem>
-          <PagersCard />
-        </StackItem>
-      )}
+      {may('pagers.mine') && <StackItem>{pagers}</StackItem>}
       <StackItem>
         <Card>
           <CardTitle component="h2">

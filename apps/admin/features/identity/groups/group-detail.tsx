@@ -8,6 +8,7 @@ import { Button, Content, Flex, Skeleton, StackItem, Title } from '@patternfly/r
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import { TargetHistory } from '../../../components/audit/target-history.tsx'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { Link } from '../../../components/link.tsx'
@@ -17,7 +18,6 @@ import { SearchedTable } from '../../../components/tables/searched-table.tsx'
 import { api, trpc } from '../../../lib/api.ts'
 import { paths } from '../../../lib/paths.ts'
 import { useAllowed } from '../../../session/use-session.ts'
-import { TargetHistory } from '../../audit/log/target-history.tsx'
 import { GroupAddMembers, GroupEdit } from './group-dialogs.tsx'
 
 /** One group: the list has everything of it, so the detail takes it from there. */

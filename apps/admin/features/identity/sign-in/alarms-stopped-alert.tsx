@@ -3,7 +3,7 @@ import { t } from '@lingui/core/macro'
 import { Alert } from '@patternfly/react-core'
 import { useEffect, useEffectEvent } from 'react'
 import { onAlarmSession } from '../../../lib/auth/alarm-session.ts'
-import { alarmsStoppedTitle, useAlarmsStoppedSound } from '../../messaging/notifications/alarms-stopped.ts'
+import { alarmsStoppedTitle, useAlarmsStoppedSound } from '../../../live/notifications/alarms-stopped.ts'
 
 /** For a browser that alarms reached until its session ended. It follows another tab that signs in again. */
 export function AlarmsStoppedAlert({ onSignedIn }: { onSignedIn: () => void }) {

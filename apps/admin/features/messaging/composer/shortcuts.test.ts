@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { shortcodes } from '../emoji/shortcodes.ts'
+import { shortcodes } from '../../../live/emoji/shortcodes.ts'
 import { firstShortcode, matchingNames, shortcutAt } from './shortcuts.ts'
 
 test.each([

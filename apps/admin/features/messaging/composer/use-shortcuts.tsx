@@ -28,7 +28,7 @@ export function useShortcuts(text: string, typed: { start: number; query: string
   const needsShortcodes = /(?<!\S):[a-z+-]/.test(text)
   useEffect(() => {
     if (needsShortcodes)
-      import('../emoji/shortcodes.ts').then(
+      import('../../../live/emoji/shortcodes.ts').then(
         (loaded) => setShortcodes(loaded.shortcodes),
         () => {},
       )

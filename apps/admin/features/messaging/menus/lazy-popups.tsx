@@ -10,7 +10,7 @@ async function importContents() {
     import('./channel-menu.tsx'),
     import('./message-menu.tsx'),
     import('./message-sheet.tsx'),
-    import('../emoji/emoji-picker.tsx'),
+    import('../../../live/emoji/emoji-picker.tsx'),
   ])
   return { ...account, ...list, ...channel, ...message, ...sheet, ...emoji }
 }

@@ -5,7 +5,12 @@ import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { memo } from 'react'
 import { IconButton } from '../../../components/chat/icon-button.tsx'
 import { Notice, NoticeButton } from '../../../components/notice/notice.tsx'
-import { requestPermission, turn, useIsOn, usePermission } from './browser-settings.ts'
+import {
+  requestPermission,
+  turn,
+  useIsOn,
+  usePermission,
+} from '../../../live/notifications/browser-settings.ts'
 import css from './hint.module.css'
 import { openNotificationsDialog } from './notifications-item.tsx'
 

@@ -8,13 +8,19 @@ import { useState } from 'react'
 import { ActionDialog } from '../../../components/dialogs/action-dialog.tsx'
 import { api } from '../../../lib/api.ts'
 import { paths } from '../../../lib/paths.ts'
+import { enableSound, playChime } from '../../../live/notifications/alarm-sound.ts'
+import {
+  isOn,
+  type Permission,
+  requestPermission,
+  turn,
+  usePermission,
+} from '../../../live/notifications/browser-settings.ts'
+import { hasOwnSound, showNotification } from '../../../live/notifications/system-notifications.ts'
+import { useIsSoundBlocked } from '../../../live/notifications/use-sound-blocked.ts'
 import { TimeZoneWarning } from '../../../live/time-zone-warning.tsx'
 import { useLive } from '../../../live/use-messaging.tsx'
-import { enableSound, playChime } from './alarm-sound.ts'
-import { isOn, type Permission, requestPermission, turn, usePermission } from './browser-settings.ts'
 import css from './dialog.module.css'
-import { hasOwnSound, showNotification } from './system-notifications.ts'
-import { useIsSoundBlocked } from './use-sound-blocked.ts'
 
 const permissionTexts: Record<Permission, string> = {
   granted: t`Allowed. Notifications appear while Holdfast is open and you are in another window. They never show the text.`,

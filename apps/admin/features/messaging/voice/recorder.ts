@@ -1,6 +1,6 @@
 import { t } from '@lingui/core/macro'
-import { reserveMicrophone } from '../notifications/audio-session.ts'
-import { voiceNoteFile, voiceNoteMaxSeconds } from './voice-note.ts'
+import { reserveMicrophone } from '../../../live/notifications/audio-session.ts'
+import { voiceNoteFile, voiceNoteMaxSeconds } from '../../files/voice/voice-note.ts'
 
 /** Safari before 18.4 records only MP4. */
 const formats = ['audio/webm;codecs=opus', 'audio/mp4', 'audio/ogg;codecs=opus']

@@ -3,10 +3,10 @@ import { voiceNoteSeconds } from '@holdfast/api/contract/file-types'
 import { t } from '@lingui/core/macro'
 import { useEffect, useState } from 'react'
 import { TextButton } from '../../../components/chat/text-button.tsx'
+import css from '../../files/voice/voice.module.css'
+import { minutesAndSeconds, voiceNoteMaxSeconds } from '../../files/voice/voice-note.ts'
+import { VoicePlayer } from '../../files/voice/voice-player.tsx'
 import type { RecorderState } from './use-recorder.ts'
-import css from './voice.module.css'
-import { minutesAndSeconds, voiceNoteMaxSeconds } from './voice-note.ts'
-import { VoicePlayer } from './voice-player.tsx'
 
 const tickMs = 250
 

@@ -4,9 +4,9 @@ import { MicrophoneIcon } from '@patternfly/react-icons/dist/esm/icons/microphon
 import { StopIcon } from '@patternfly/react-icons/dist/esm/icons/stop-icon'
 import { type PointerEvent, useEffect, useRef, useState } from 'react'
 import { IconButton } from '../../../components/chat/icon-button.tsx'
+import css from '../../files/voice/voice.module.css'
 import { RecordingBar } from './recording-bar.tsx'
 import { useRecorder } from './use-recorder.ts'
-import css from './voice.module.css'
 
 /** After a shorter press the recording continues, with Send and Cancel buttons. */
 const holdMs = 700

@@ -12,7 +12,7 @@ import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api, trpc } from '../../../lib/api.ts'
 import { RenderedText } from '../../../live/use-node-text.ts'
-import { RestartButton } from '../../cluster/node/restart-button.tsx'
+import { RestartButton } from '../restart/restart-button.tsx'
 import { PlatformNotice } from './platform-notice.tsx'
 
 /** Restarts the service on any platform, and reboots or shuts down the appliance. */

@@ -9,8 +9,8 @@ import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { SecretDialog } from '../../../components/dialogs/secret-dialog.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
 import { api } from '../../../lib/api.ts'
+import { refreshNodeConfig } from '../../../live/nodes/change-setting.ts'
 import { useAllowed } from '../../../session/use-session.ts'
-import { refreshNodeConfig } from './change-setting.ts'
 
 /** Generates and revokes the token with which Prometheus reads /metrics. */
 export function MetricsTokenCard({ node, config }: { node: string; config: NodeConfigView }) {

@@ -7,7 +7,7 @@ import { formatAge, formatBytes, formatDate, formatNumber } from '../../../lib/f
 import { pagerHelp } from '../../../lib/help.ts'
 import { paths } from '../../../lib/paths.ts'
 import { shownName } from '../../../lib/text/shown-name.ts'
-import type { NodeRow } from '../../cluster/node/use-nodes.ts'
+import type { NodeRow } from '../../../live/nodes/use-nodes.ts'
 import type { Finding } from './problems.ts'
 
 export interface Tile {

@@ -8,7 +8,7 @@ import { CheckboxField, SelectField } from '../../../../components/forms/choice-
 import { FormDialog } from '../../../../components/forms/form-dialog.tsx'
 import { useSchemaForm } from '../../../../components/forms/use-schema-form.ts'
 import { api } from '../../../../lib/api.ts'
-import { useNodes } from '../../../cluster/node/use-nodes.ts'
+import { useNodes } from '../../../../live/nodes/use-nodes.ts'
 import { hasEditableAddresses } from '../addresses.ts'
 import { ConnectFlow } from '../connect/connect-flow.tsx'
 import { refreshSources } from '../use-sources.ts'

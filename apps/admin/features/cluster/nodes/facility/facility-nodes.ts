@@ -4,10 +4,10 @@ import type { EdgeView } from '@holdfast/api/contract/edges'
 import type { TopologyNode, TopologyView } from '@holdfast/api/contract/topology'
 import { plural, t } from '@lingui/core/macro'
 import { formatDuration } from '../../../../lib/format.ts'
+import { nodeKinds } from '../../../../live/nodes/node-kinds.ts'
+import { edgeRow, memberRow, type NodeRow } from '../../../../live/nodes/node-rows.ts'
 import type { Caption } from '../../../network/topology/drawing.tsx'
 import { stateWords } from '../../membership/verdict.ts'
-import { nodeKinds } from '../../node/node-kinds.ts'
-import { edgeRow, memberRow, type NodeRow } from '../../node/node-rows.ts'
 
 interface Links {
   id: string

@@ -5,12 +5,12 @@ import { Trans } from '@lingui/react/macro'
 import { Button, Content, List, ListItem, Skeleton } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
-import { Link } from '../../../components/link.tsx'
-import { RelativeTime } from '../../../components/relative-time.tsx'
-import { trpc } from '../../../lib/api.ts'
-import { paths } from '../../../lib/paths.ts'
-import { actionText } from '../actions/action-text.ts'
+import { trpc } from '../../lib/api.ts'
+import { paths } from '../../lib/paths.ts'
+import { FailureAlert } from '../failures/failure-alert.tsx'
+import { Link } from '../link.tsx'
+import { RelativeTime } from '../relative-time.tsx'
+import { actionText } from './action-text.ts'
 
 const shownAtFirst = 10
 const shownMax = 100

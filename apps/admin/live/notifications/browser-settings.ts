@@ -1,7 +1,7 @@
 /** The notification settings of this browser, and its permission. Unlike the preferences, they do not follow the user. */
 
 import { useSyncExternalStore } from 'react'
-import { browserItems } from '../../../lib/storage/items.ts'
+import { browserItems } from '../../lib/storage/items.ts'
 
 const keys = { notifications: 'holdfast-notices', sound: 'holdfast-sound', hint: 'holdfast-notices-hint' }
 type Setting = keyof typeof keys

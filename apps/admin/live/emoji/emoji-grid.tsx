@@ -9,7 +9,7 @@ import {
   type SkinTone,
 } from 'frimousse'
 import { type ReactNode, useState } from 'react'
-import { i18n } from '../../../lib/i18n.ts'
+import { i18n } from '../../lib/i18n.ts'
 import css from './emoji.module.css'
 import { emojiPreferences, saveEmojiPreferences, skinTones } from './emoji-preferences.ts'
 

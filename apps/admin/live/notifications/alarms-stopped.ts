@@ -1,8 +1,8 @@
 'use client'
 import { t } from '@lingui/core/macro'
 import { useEffect } from 'react'
-import { onAlarmSession, setAlarmSession } from '../../../lib/auth/alarm-session.ts'
-import { setUnthrottledTimer } from '../../../lib/unthrottled-timer.ts'
+import { onAlarmSession, setAlarmSession } from '../../lib/auth/alarm-session.ts'
+import { setUnthrottledTimer } from '../../lib/unthrottled-timer.ts'
 import { playAlarm } from './alarm-sound.ts'
 import { announceUrgent, closeNotifications } from './system-notifications.ts'
 

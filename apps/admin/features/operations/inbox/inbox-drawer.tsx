@@ -17,9 +17,9 @@ import {
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
 import { paths } from '../../../lib/paths.ts'
+import { noticeText } from '../../messaging/notices/notice-text.ts'
 import css from './inbox.module.css'
 import { InboxItems } from './inbox-items.tsx'
-import { noticeText } from './notice-text.ts'
 import type { useInbox } from './use-inbox.ts'
 
 export function InboxDrawer({ inbox }: { inbox: ReturnType<typeof useInbox> }) {

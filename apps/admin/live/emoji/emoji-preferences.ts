@@ -1,7 +1,7 @@
 /** Recently used emoji and the skin tone, kept in this browser until the user signs out. */
 
 import type { SkinTone } from 'frimousse'
-import { browserItems } from '../../../lib/storage/items.ts'
+import { browserItems } from '../../lib/storage/items.ts'
 
 export const skinTones = ['none', 'light', 'medium-light', 'medium', 'medium-dark', 'dark'] as const
 const maxRecent = 16

@@ -9,7 +9,7 @@ import { confirmLeave } from '../../../components/dialogs/unsaved-changes.ts'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { useRouter } from '../../../lib/failover/use-router.ts'
 import { useSession } from '../../../session/use-session.ts'
-import { useAlerts } from '../../operations/alerts/use-alerts.ts'
+import { useAlerts } from '../alerts/use-alerts.ts'
 
 /** An unseen account notice counts on the bell for this long. */
 const freshMs = 3 * 24 * 3_600_000

@@ -5,7 +5,7 @@ import { formatNumber } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
 import { holderNames, nextText, untilText } from '../../../live/duty/duty-text.ts'
 import { useDutyRoles } from '../../../live/duty/use-duty-roles.ts'
-import css from '../../alarms/duty/duty.module.css'
+import css from './duty.module.css'
 
 const shownRoles = 8
 

@@ -3,8 +3,8 @@
 import type { ClusterView } from '@holdfast/api/contract/cluster'
 import type { EdgeView } from '@holdfast/api/contract/edges'
 import { useQuery } from '@tanstack/react-query'
-import { trpc } from '../../../lib/api.ts'
-import { polling } from '../../../lib/connection/polling.ts'
+import { trpc } from '../../lib/api.ts'
+import { polling } from '../../lib/connection/polling.ts'
 import { edgeRow, memberRow, type NodeRow } from './node-rows.ts'
 
 const refreshMs = 5_000

@@ -14,7 +14,7 @@ import {
 import { HelpLink } from '../../../components/page/help-link.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
 import { RenderedText } from '../../../live/use-node-text.ts'
-import { approvalLink, manualSectionOf, remedyOf } from '../../operations/alerts/remedy.ts'
+import { approvalLink, manualSectionOf, remedyOf } from '../alerts/remedy.ts'
 
 /** System health lists the rest. */
 const shownAlerts = 10

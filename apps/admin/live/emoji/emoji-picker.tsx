@@ -2,7 +2,7 @@
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { useEffect, useState } from 'react'
-import { useLive } from '../../../live/use-messaging.tsx'
+import { useLive } from '../use-messaging.tsx'
 import css from './emoji.module.css'
 import { emojiPreferences, noteEmojiUse } from './emoji-preferences.ts'
 

@@ -4,9 +4,9 @@ import { t } from '@lingui/core/macro'
 import { Alert } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
-import { trpc } from '../../../lib/api.ts'
-import { linkSession } from '../../../lib/auth/linked-sessions.ts'
-import { paths } from '../../../lib/paths.ts'
+import { trpc } from '../../lib/api.ts'
+import { linkSession } from '../../lib/auth/linked-sessions.ts'
+import { paths } from '../../lib/paths.ts'
 
 interface DirectOnlyProps {
   node: string

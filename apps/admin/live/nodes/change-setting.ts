@@ -1,7 +1,7 @@
 import { type NodeSetting, settingText } from '@holdfast/api/contract/node-config'
 import { useRef } from 'react'
-import { api, queryClient, trpc } from '../../../lib/api.ts'
-import { failureOf } from '../../../lib/errors.ts'
+import { api, queryClient, trpc } from '../../lib/api.ts'
+import { failureOf } from '../../lib/errors.ts'
 
 export const refreshNodeConfig = () => queryClient.invalidateQueries(trpc.nodeConfig.pathFilter())
 
