@@ -2,19 +2,18 @@
 
 import { QueryClientProvider } from '@tanstack/react-query'
 import { type ReactNode, useEffect } from 'react'
-import { useIsDark } from '../components/hooks/use-is-dark.ts'
 import { ToastProvider } from '../components/notice/toasts.tsx'
 import { TranslationProvider } from '../components/trans.tsx'
 import { queryClient } from '../lib/api.ts'
 import { keepFocus } from '../lib/keep-focus.ts'
 import { cycleRegions } from '../lib/regions.ts'
+import { followTheme } from '../lib/theme.ts'
 import { followSession } from '../live/offline/offline-session.ts'
 import { LanguageBoundary } from './language-boundary.tsx'
 
 /** What every page stands in, signed in or not. */
 export function Providers({ children }: { children: ReactNode }) {
-  // A subscriber keeps the theme applied, also on pages without the theme buttons.
-  useIsDark()
+  useEffect(followTheme, [])
   useEffect(followSession, [])
   // In this order, so that keepFocus sees F6 before the focus moves.
   useEffect(keepFocus, [])

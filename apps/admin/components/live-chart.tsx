@@ -6,7 +6,7 @@ import { t } from '@lingui/core/macro'
 import { useEffect, useRef, useState } from 'react'
 import uPlot from 'uplot'
 import { formatDate, formatDateTime, formatTime, formatTimeWithSeconds } from '../lib/format.ts'
-import { useIsDark } from './hooks/use-is-dark.ts'
+import { useTheme } from '../lib/theme.ts'
 
 interface ChartSeries {
   label: string
@@ -86,7 +86,7 @@ export function LiveChart(props: LiveChartProps) {
   const chart = useRef<uPlot | null>(null)
   const [pointed, setPointed] = useState<number | null>(null)
   const pointedAt = pointed === null ? undefined : times[pointed]
-  const scheme = useIsDark() ? 'dark' : 'light'
+  const scheme = useTheme((theme) => theme.isDark) ? 'dark' : 'light'
   const data: uPlot.AlignedData = [times.map((at) => at / 1000), ...series.map((each) => each.values)]
   const latest = useRef(data)
   latest.current = data

@@ -1,4 +1,6 @@
 /** Dark, light, or what the operating system prefers; kept in this browser. */
+
+import { create } from 'zustand'
 import { browserItems, readItemScript } from './storage/items.ts'
 
 export const themes = ['system', 'light', 'dark'] as const
@@ -14,19 +16,19 @@ const darkQuery = '(prefers-color-scheme: dark)'
  */
 export const themeScript = `try{var t=${readItemScript(storageKey)}}catch(e){}if(t==='dark'||(t!=='light'&&matchMedia('${darkQuery}').matches))document.documentElement.classList.add('${darkClass}')`
 
-const listeners = new Set<() => void>()
-let unstored: Theme | null = null
-
-export function currentTheme(): Theme {
-  const stored = browserItems.read(storageKey)
-  return stored === 'dark' || stored === 'light' ? stored : (unstored ?? 'system')
-}
+/** `isDark`: the page is painted dark now, which a canvas cannot learn from a style sheet. */
+export const useTheme = create<{ chosen: Theme; isDark: boolean }>(() => ({
+  chosen: 'system',
+  isDark: false,
+}))
+let unstored: Theme = 'system'
 
 function paint(): void {
-  const theme = currentTheme()
-  const dark = theme === 'dark' || (theme === 'system' && matchMedia(darkQuery).matches)
-  document.documentElement.classList.toggle(darkClass, dark)
-  for (const listener of listeners) listener()
+  const stored = browserItems.read(storageKey)
+  const chosen = stored === 'dark' || stored === 'light' ? stored : unstored
+  const isDark = chosen === 'dark' || (chosen === 'system' && matchMedia(darkQuery).matches)
+  document.documentElement.classList.toggle(darkClass, isDark)
+  useTheme.setState({ chosen, isDark })
 }
 
 export function setTheme(theme: Theme): void {
@@ -35,20 +37,14 @@ export function setTheme(theme: Theme): void {
   paint()
 }
 
-/** Tells of every change of what is painted: a choice here, in another tab, or the operating system's. */
-export function subscribeTheme(listener: () => void): () => void {
-  listeners.add(listener)
-  if (listeners.size === 1) {
-    matchMedia(darkQuery).addEventListener('change', paint)
-    window.addEventListener('storage', paint)
-  }
+/** Follows a choice in another tab, and the operating system's; returns the function that stops it. */
+export function followTheme(): () => void {
+  const system = matchMedia(darkQuery)
+  system.addEventListener('change', paint)
+  window.addEventListener('storage', paint)
+  paint()
   return () => {
-    listeners.delete(listener)
-    if (listeners.size === 0) {
-      matchMedia(darkQuery).removeEventListener('change', paint)
-      window.removeEventListener('storage', paint)
-    }
+    system.removeEventListener('change', paint)
+    window.removeEventListener('storage', paint)
   }
 }
-
-export const isDark = () => document.documentElement.classList.contains(darkClass)

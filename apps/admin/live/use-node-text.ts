@@ -1,14 +1,14 @@
 /** The node's texts in components. They are rendered again when their translations arrive, and when a named person changes. */
 import type { NodeText } from '@holdfast/api/contract/node-text'
 import { useMemo, useSyncExternalStore } from 'react'
-import { subscribeParts } from '../lib/text/catalogue-parts.ts'
+import { loadedParts } from '../lib/text/catalogue-parts.ts'
 import { renderNodeText, resolveNamesWith } from '../lib/text/node-text.ts'
 import { people } from './people/people.ts'
 
 resolveNamesWith((id) => people.get(id)?.displayName)
 
 function subscribe(listener: () => void): () => void {
-  const ends = [subscribeParts(listener), people.onChange(listener)]
+  const ends = [loadedParts.subscribe(listener), people.known.subscribe(listener)]
   return () => {
     for (const end of ends) end()
   }
@@ -20,7 +20,7 @@ function snapshotOf(text: NodeText | null): () => string | null {
   let last: { messages: unknown; known: unknown; rendered: string } | undefined
   return () => {
     if (!text) return null
-    const [messages, known] = [globalThis.holdfastParts?.node, people.known]
+    const [messages, known] = [globalThis.holdfastParts?.node, people.known.getState()]
     if (last === undefined || last.messages !== messages || last.known !== known)
       last = { messages, known, rendered: renderNodeText(text) }
     return last.rendered

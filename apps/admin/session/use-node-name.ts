@@ -4,7 +4,7 @@ import { useQuery } from '@tanstack/react-query'
 import { liveQueries, trpc } from '../lib/api.ts'
 import { otherNodes } from '../lib/connection/other-nodes.ts'
 import { polling } from '../lib/connection/polling.ts'
-import { useFailoverNode } from '../lib/failover/use-node-url.ts'
+import { useFailoverNode } from '../lib/failover/current-node.ts'
 import { paths } from '../lib/paths.ts'
 
 const refreshMs = 15_000

@@ -4,7 +4,7 @@ import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { useQuery } from '@tanstack/react-query'
 import { usePathname, useRouter } from 'next/navigation'
-import { type ReactNode, useEffect, useEffectEvent, useRef, useState, useSyncExternalStore } from 'react'
+import { type ReactNode, useEffect, useEffectEvent, useRef, useState } from 'react'
 import { LeaveDialog } from '../components/dialogs/leave-dialog.tsx'
 import { FailureAlert } from '../components/failures/failure-alert.tsx'
 import { OtherNodesLinks } from '../components/failures/other-nodes-links.tsx'
@@ -16,7 +16,7 @@ import { browserKeyOptions } from '../lib/auth/call-proof.ts'
 import { onSessionEnd, signedOutReason } from '../lib/auth/session-end.ts'
 import { rememberNodes } from '../lib/connection/other-nodes.ts'
 import { pollingUntilConnected } from '../lib/connection/polling.ts'
-import { reachability, subscribeReachability, watchReachability } from '../lib/connection/reachability.ts'
+import { useReachability, watchReachability } from '../lib/connection/reachability.ts'
 import { failureOf, signedOutCodes } from '../lib/errors.ts'
 import { paths } from '../lib/paths.ts'
 import { restoredAt } from '../live/offline/stored-history.ts'
@@ -55,11 +55,7 @@ export function SignedInShell({ children }: { children: ReactNode }) {
     meta: { isBackground: true },
   })
   const isChat = usePathname() === paths.messages()
-  const isReachable = useSyncExternalStore(
-    subscribeReachability,
-    () => reachability().reachable,
-    () => true,
-  )
+  const isReachable = useReachability(({ reachable }) => reachable)
   // The connection needs the key, which can be read while the node checks the session.
   useEffect(() => void queryClient.prefetchQuery(browserKeyOptions), [])
   const hadSession = useRef(false)

@@ -1,21 +1,12 @@
 'use client'
 /** The chat's one open dialog. It outlives the menu item that opened it. */
-import { type ReactNode, useEffect, useSyncExternalStore } from 'react'
+import { type ReactNode, useEffect } from 'react'
+import { create } from 'zustand'
 import { OnDemand } from '../failures/on-demand.tsx'
 
-let shown: ReactNode = null
+const useShown = create<ReactNode>(() => null)
+const set = (dialog: ReactNode) => useShown.setState(dialog, true)
 let count = 0
-const listeners = new Set<() => void>()
-
-function set(dialog: ReactNode): void {
-  shown = dialog
-  for (const listener of listeners) listener()
-}
-
-function subscribe(listener: () => void): () => void {
-  listeners.add(listener)
-  return () => listeners.delete(listener)
-}
 
 /** Shows a dialog, which may be a `lazy` component: `showDialog((close) => <ForwardDialog onClose={close} />)`. */
 export function showDialog(render: (close: () => void) => ReactNode): void {
@@ -27,11 +18,6 @@ export function showDialog(render: (close: () => void) => ReactNode): void {
 }
 
 export function DialogHost() {
-  const dialog = useSyncExternalStore(
-    subscribe,
-    () => shown,
-    () => null,
-  )
   useEffect(() => () => set(null), [])
-  return dialog
+  return useShown()
 }

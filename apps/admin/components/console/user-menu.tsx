@@ -3,9 +3,9 @@
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Divider, Dropdown, DropdownGroup, DropdownItem, DropdownList } from '@patternfly/react-core'
-import { type ReactNode, useState, useSyncExternalStore } from 'react'
+import { type ReactNode, useState } from 'react'
 import { paths } from '../../lib/paths.ts'
-import { currentTheme, setTheme, subscribeTheme, themes } from '../../lib/theme.ts'
+import { setTheme, themes, useTheme } from '../../lib/theme.ts'
 import { useLanguageDialog } from '../language/use-language-dialog.tsx'
 import css from './app-shell.module.css'
 
@@ -23,7 +23,7 @@ const themeWords = { system: t`System theme`, light: t`Light theme`, dark: t`Dar
 /** The account menu: account, language, manual, theme and sign-out. */
 export function UserMenu({ name, avatar, detail, onAccount, onSignOut }: UserMenuProps) {
   const [isOpen, setIsOpen] = useState(false)
-  const chosen = useSyncExternalStore(subscribeTheme, currentTheme, () => 'system')
+  const chosen = useTheme((theme) => theme.chosen)
   const language = useLanguageDialog()
   return (
     <>

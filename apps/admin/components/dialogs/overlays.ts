@@ -1,15 +1,13 @@
 'use client'
 
 /** Dialogs and panels that cover the page. An urgent message below one has not been seen. */
-import { useEffect, useEffectEvent, useSyncExternalStore } from 'react'
+import { useEffect, useEffectEvent } from 'react'
+import { create } from 'zustand'
 
-const overlays = new Set<{ close: () => void; isClosable: boolean }>()
-const listeners = new Set<() => void>()
+/** Oldest first. */
+const useOverlays = create<readonly { close: () => void; isClosable: boolean }[]>(() => [])
 
-export function subscribeOverlays(listener: () => void): () => void {
-  listeners.add(listener)
-  return () => listeners.delete(listener)
-}
+export const subscribeOverlays = useOverlays.subscribe
 
 /** Registers an overlay while it is open. Without `onClose`, the back gesture ignores it. */
 export function useOverlay(isOpen: boolean, onClose?: () => void): void {
@@ -18,23 +16,14 @@ export function useOverlay(isOpen: boolean, onClose?: () => void): void {
   useEffect(() => {
     if (!isOpen) return
     const overlay = { close: () => close(), isClosable }
-    overlays.add(overlay)
-    for (const listener of listeners) listener()
-    return () => {
-      overlays.delete(overlay)
-      for (const listener of listeners) listener()
-    }
+    useOverlays.setState((all) => [...all, overlay], true)
+    return () => useOverlays.setState((all) => all.filter((each) => each !== overlay), true)
   }, [isOpen, isClosable])
 }
 
-export const useHasOverlay = (): boolean =>
-  useSyncExternalStore(
-    subscribeOverlays,
-    () => overlays.size > 0,
-    () => false,
-  )
+export const useHasOverlay = (): boolean => useOverlays((all) => all.length > 0)
 
-const closable = () => [...overlays].filter(({ isClosable }) => isClosable)
+const closable = () => useOverlays.getState().filter(({ isClosable }) => isClosable)
 
 export const closableOverlayCount = (): number => closable().length
 

@@ -2,11 +2,8 @@
 
 import { t } from '@lingui/core/macro'
 import { usePathname } from 'next/navigation'
-import { useSyncExternalStore } from 'react'
 import { linkSession } from '../../lib/auth/linked-sessions.ts'
-import { otherNodes, pageAt, subscribeOtherNodes } from '../../lib/connection/other-nodes.ts'
-
-const none: ReturnType<typeof otherNodes> = []
+import { otherNodes, pageAt, useSentNodes } from '../../lib/connection/other-nodes.ts'
 
 const texts = {
   away: t`To continue, sign in at another node:`,
@@ -19,7 +16,7 @@ const texts = {
  * that it hears; one that it does not hear may have a quorum.
  */
 export function OtherNodesLinks({ reason }: { reason: keyof typeof texts }) {
-  const all = useSyncExternalStore(subscribeOtherNodes, otherNodes, () => none)
+  const all = useSentNodes() ?? otherNodes()
   const nodes = all.filter(
     ({ url, isHeard = true }) => url !== window.location.origin && (reason === 'away' || !isHeard),
   )

@@ -2,8 +2,7 @@
 
 import { ph, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { useSyncExternalStore } from 'react'
-import { probeNow, reachability, subscribeReachability } from '../../lib/connection/reachability.ts'
+import { probeNow, useReachability } from '../../lib/connection/reachability.ts'
 import { formatDuration } from '../../lib/format.ts'
 import { useNow } from '../hooks/use-now.ts'
 import { Notice, NoticeButton } from '../notice/notice.tsx'
@@ -11,7 +10,7 @@ import { OtherNodesLinks } from './other-nodes-links.tsx'
 
 /** Says that the node does not answer, since when, and that the page goes on by itself once it does. */
 export function UnreachableBanner() {
-  const state = useSyncExternalStore(subscribeReachability, reachability, reachability)
+  const state = useReachability()
   return <div aria-live="assertive">{!state.reachable && <Message since={state.since ?? 0} />}</div>
 }
 

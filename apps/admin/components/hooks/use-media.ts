@@ -1,23 +1,25 @@
 'use client'
 import { useSyncExternalStore } from 'react'
 
-function mediaStore(query: string) {
+/** Makes a hook that says whether a media query matches. */
+export function mediaHook(query: string): () => boolean {
   let cached: MediaQueryList | undefined
   const list = () => (cached ??= matchMedia(query))
   const subscribe = (listener: () => void) => {
     list().addEventListener('change', listener)
     return () => list().removeEventListener('change', listener)
   }
-  return [subscribe, () => list().matches, () => false] as const
+  const matches = () => list().matches
+  return () => useSyncExternalStore(subscribe, matches, () => false)
 }
 
 /** The width of the phone layout. The style sheets use the same width. */
 export const phoneQuery = '(max-width: 48rem)'
 
-const phone = mediaStore(phoneQuery)
-const touch = mediaStore('(pointer: coarse)')
-
-export const useIsPhone = () => useSyncExternalStore(...phone)
+export const useIsPhone = mediaHook(phoneQuery)
 
 /** Whether the primary pointer is a finger, which implies an on-screen keyboard. */
-export const useIsTouch = () => useSyncExternalStore(...touch)
+export const useIsTouch = mediaHook('(pointer: coarse)')
+
+/** Below PatternFly's small breakpoint, a page of the console has one column. */
+export const useNarrow = mediaHook('(max-width: 576px)')

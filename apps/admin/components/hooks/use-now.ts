@@ -1,29 +1,25 @@
 'use client'
 
 import { useSyncExternalStore } from 'react'
+import { createStore } from 'zustand'
 import { nodeNow } from '../../lib/clock.ts'
 
 /** One ticker for every age on the page, so that a long table does not keep hundreds of timers. */
 const tickMs = 1000
-let now = 0
-let timer: ReturnType<typeof setInterval> | null = null
-const listeners = new Set<() => void>()
+const now = createStore(() => 0)
+const tick = () => now.setState(nodeNow())
+let timer: ReturnType<typeof setInterval> | undefined
+let readers = 0
 
 function subscribe(listener: () => void): () => void {
-  listeners.add(listener)
-  if (timer === null) {
-    now = nodeNow()
-    timer = setInterval(() => {
-      now = nodeNow()
-      for (const each of listeners) each()
-    }, tickMs)
+  if (readers++ === 0) {
+    tick()
+    timer = setInterval(tick, tickMs)
   }
+  const unsubscribe = now.subscribe(listener)
   return () => {
-    listeners.delete(listener)
-    if (listeners.size === 0 && timer !== null) {
-      clearInterval(timer)
-      timer = null
-    }
+    unsubscribe()
+    if (--readers === 0) clearInterval(timer)
   }
 }
 
@@ -31,7 +27,7 @@ function subscribe(listener: () => void): () => void {
 export function useNow(): number {
   return useSyncExternalStore(
     subscribe,
-    () => (timer === null ? Math.floor(nodeNow() / tickMs) * tickMs : now),
+    () => (readers === 0 ? Math.floor(nodeNow() / tickMs) * tickMs : now.getState()),
     () => 0,
   )
 }

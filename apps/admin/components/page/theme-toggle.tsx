@@ -4,8 +4,7 @@ import { t } from '@lingui/core/macro'
 import { DesktopIcon } from '@patternfly/react-icons/dist/esm/icons/desktop-icon'
 import { MoonIcon } from '@patternfly/react-icons/dist/esm/icons/moon-icon'
 import { SunIcon } from '@patternfly/react-icons/dist/esm/icons/sun-icon'
-import { useSyncExternalStore } from 'react'
-import { currentTheme, setTheme, subscribeTheme, type Theme } from '../../lib/theme.ts'
+import { setTheme, type Theme, useTheme } from '../../lib/theme.ts'
 
 const choices: { theme: Theme; label: string; icon: typeof SunIcon }[] = [
   { theme: 'light', label: t`Light theme`, icon: SunIcon },
@@ -14,7 +13,7 @@ const choices: { theme: Theme; label: string; icon: typeof SunIcon }[] = [
 ]
 
 export function ThemeToggle() {
-  const chosen = useSyncExternalStore(subscribeTheme, currentTheme, () => 'system')
+  const chosen = useTheme((theme) => theme.chosen)
   return (
     <fieldset aria-label={t`Theme`}>
       {choices.map(({ theme, label, icon: Icon }) => (

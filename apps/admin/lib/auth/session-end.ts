@@ -1,23 +1,19 @@
 /** Carries the news that a session has ended from the calls, which know no router, to the shell, which does. */
 import type { SessionCutoffs } from '@holdfast/api/contract/session-expiry'
+import { createStore } from 'zustand'
 
-type Listener = (reason: string, cutoffs?: SessionCutoffs) => void
-const listeners = new Set<Listener>()
+const lastEnd = createStore<{ reason: string; cutoffs?: SessionCutoffs | undefined }>(() => ({ reason: '' }))
 
 /** The reason for the user's own sign-out, which replaces the page itself. The refusals that follow it are not reported. */
 export const signedOutReason = 'signed-out'
-let isSignedOut = false
 
 export function reportSessionEnd(reason: string, cutoffs?: SessionCutoffs): void {
-  if (isSignedOut) return
-  isSignedOut = reason === signedOutReason
-  for (const listener of listeners) listener(reason, cutoffs)
+  if (lastEnd.getState().reason !== signedOutReason) lastEnd.setState({ reason, cutoffs })
 }
 
 /** Calls `listener` with the error code each time a call is refused because there is no session any more. */
-export function onSessionEnd(listener: Listener): () => void {
-  listeners.add(listener)
-  return () => listeners.delete(listener)
+export function onSessionEnd(listener: (reason: string, cutoffs?: SessionCutoffs) => void): () => void {
+  return lastEnd.subscribe(({ reason, cutoffs }) => listener(reason, cutoffs))
 }
 
 const signInLock = 'holdfast sign-in'

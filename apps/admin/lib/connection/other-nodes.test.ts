@@ -17,7 +17,7 @@ const two = { name: 'kaldvik-2', url: 'https://10.0.0.2:7443' }
 test('the other nodes are known again in a page that finds its node away', async () => {
   const first = await import('./other-nodes.ts')
   const heard = vi.fn()
-  first.subscribeOtherNodes(heard)
+  first.useSentNodes.subscribe(heard)
   first.rememberNodes([two])
   first.rememberNodes([two])
   expect(heard).toHaveBeenCalledTimes(1)

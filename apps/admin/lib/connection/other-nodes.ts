@@ -2,6 +2,8 @@
  * Addresses of the cluster's other nodes. They are kept in this browser, because they are wanted when the node of this
  * page does not answer any more. A page that cannot fail over offers them as links, where the user signs in again.
  */
+
+import { create } from 'zustand'
 import { browserItems, readJson } from '../storage/items.ts'
 
 interface OtherNode {
@@ -16,9 +18,9 @@ const storageKey = 'holdfast-nodes'
 const mostNodes = 16
 const longestText = 200
 
-let nodes: readonly OtherNode[] | null = null
-const listeners = new Set<() => void>()
-const none: readonly OtherNode[] = []
+let stored: readonly OtherNode[] | undefined
+/** Null until a node sends a list that differs from the stored one. */
+export const useSentNodes = create<readonly OtherNode[] | null>(() => null)
 
 /** @param sender the name of the node that sent the list. It does not list itself, so its entry is kept. */
 export function rememberNodes(others: readonly OtherNode[], sender: string | null = null): void {
@@ -27,19 +29,13 @@ export function rememberNodes(others: readonly OtherNode[], sender: string | nul
     .filter(isNode)
     .slice(0, mostNodes)
   if (JSON.stringify(next) === JSON.stringify(otherNodes())) return
-  nodes = next
   browserItems.write(storageKey, JSON.stringify(next))
-  for (const listener of listeners) listener()
+  useSentNodes.setState(next, true)
 }
 
 export function otherNodes(): readonly OtherNode[] {
-  nodes ??= load()
-  return nodes
-}
-
-export function subscribeOtherNodes(listener: () => void): () => void {
-  listeners.add(listener)
-  return () => listeners.delete(listener)
+  stored ??= load()
+  return useSentNodes.getState() ?? stored
 }
 
 /** The same page at another node. A single sign-on callback is valid only at the address where it began. */
@@ -50,7 +46,7 @@ export function pageAt(node: OtherNode, place: { pathname: string; search: strin
 
 function load(): readonly OtherNode[] {
   const value = readJson<unknown>(browserItems, storageKey)
-  return Array.isArray(value) ? value.filter(isNode).slice(0, mostNodes) : none
+  return Array.isArray(value) ? value.filter(isNode).slice(0, mostNodes) : []
 }
 
 function isNode(value: unknown): value is OtherNode {

@@ -2,6 +2,8 @@
  * Whether the node answers. A call that got no answer marks the node unreachable; from then on its health address is
  * asked until it answers, and everything on the page is loaded again.
  */
+
+import { create } from 'zustand'
 import { fetchAtNode } from '../failover/current-node.ts'
 import { paths } from '../paths.ts'
 
@@ -20,15 +22,10 @@ const watchIntervalMs = 10_000
 /** With jitter, so that the browsers of a restarted node do not all return at once. */
 const probeDelayMs = () => probeIntervalMs * (0.5 + Math.random() / 2)
 
-let state: Reachability = { reachable: true, since: null, attempts: 0 }
-const listeners = new Set<() => void>()
-const recoveries = new Set<() => void>()
+const reachable: Reachability = { reachable: true, since: null, attempts: 0 }
+export const useReachability = create(() => reachable)
+export const reachability = useReachability.getState
 let timer: ReturnType<typeof setTimeout> | null = null
-
-function change(next: Reachability): void {
-  state = next
-  for (const listener of listeners) listener()
-}
 
 /** @param send `fetch` asks the page's own node, also after a failover */
 export function responds(
@@ -49,7 +46,7 @@ export function watchReachability(): () => void {
   const check = async () => {
     next = setTimeout(check, watchIntervalMs)
     const since = Date.now()
-    if (state.reachable && !(await responds()) && !isStopped) markUnreachable(since)
+    if (reachability().reachable && !(await responds()) && !isStopped) markUnreachable(since)
   }
   let next = setTimeout(check, probeIntervalMs)
   return () => {
@@ -60,40 +57,31 @@ export function watchReachability(): () => void {
 
 async function probe(): Promise<void> {
   if (await responds()) return markReachable()
-  change({ ...state, attempts: state.attempts + 1 })
+  useReachability.setState(({ attempts }) => ({ attempts: attempts + 1 }))
   timer = setTimeout(probe, probeDelayMs())
 }
 
 export function markUnreachable(since = Date.now()): void {
-  if (!state.reachable) return
-  change({ reachable: false, since, attempts: 0 })
+  if (!reachability().reachable) return
+  useReachability.setState({ reachable: false, since, attempts: 0 })
   timer = setTimeout(probe, probeDelayMs())
 }
 
 export function markReachable(): void {
-  if (state.reachable) return
+  if (reachability().reachable) return
   if (timer !== null) clearTimeout(timer)
   timer = null
-  change({ reachable: true, since: null, attempts: 0 })
-  for (const recovered of recoveries) recovered()
+  useReachability.setState(reachable)
 }
 
 /** Asks at once instead of waiting for the next look. */
 export function probeNow(): void {
-  if (state.reachable) return
+  if (reachability().reachable) return
   if (timer !== null) clearTimeout(timer)
   void probe()
 }
 
-export function subscribeReachability(listener: () => void): () => void {
-  listeners.add(listener)
-  return () => listeners.delete(listener)
-}
-
 /** Calls `recovered` each time the node answers again. */
 export function onRecovery(recovered: () => void): () => void {
-  recoveries.add(recovered)
-  return () => recoveries.delete(recovered)
+  return useReachability.subscribe((now, before) => now.reachable && !before.reachable && recovered())
 }
-
-export const reachability = () => state

@@ -1,25 +1,17 @@
 /** The node that this page uses. Only a page of a cluster loads the failover code. */
 import type { DeviceKey } from '@holdfast/api/client/device-key'
+import { create } from 'zustand'
 import { otherNodes } from '../connection/other-nodes.ts'
 import type { Failover } from './failover.ts'
 import { type NodeAccess, signedFetch } from './signed-fetch.ts'
 
 let loading: Promise<Failover | null> | null = null
-let substitute: string | null = null
-const listeners = new Set<() => void>()
 
 /** The origin of the node that the page has failed over to; null while it uses its own. */
-export const failoverNode = (): string | null => substitute
+export const useFailoverNode = create<string | null>(() => null)
+export const failoverNode = useFailoverNode.getState
 
-export function subscribeNode(listener: () => void): () => void {
-  listeners.add(listener)
-  return () => listeners.delete(listener)
-}
-
-function onMove(url: string): void {
-  substitute = url === window.location.origin ? null : url
-  for (const listener of listeners) listener()
-}
+const onMove = (url: string) => useFailoverNode.setState(url === window.location.origin ? null : url)
 
 /** Null on a single node, and if the code cannot be loaded. */
 export function loadFailover(): Promise<Failover | null> {

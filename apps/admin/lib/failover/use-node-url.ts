@@ -1,9 +1,6 @@
 'use client'
-import { useEffect, useState, useSyncExternalStore } from 'react'
-import { failoverNode, fetchAtNode, subscribeNode } from './current-node.ts'
-
-export const useFailoverNode = (): string | null =>
-  useSyncExternalStore(subscribeNode, failoverNode, () => null)
+import { useEffect, useState } from 'react'
+import { fetchAtNode, useFailoverNode } from './current-node.ts'
 
 /**
  * The `src` for a video or audio file at the node. An element cannot send the failover token, so after a failover the content is fetched

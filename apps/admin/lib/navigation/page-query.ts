@@ -2,14 +2,16 @@
 
 import { usePathname, useSearchParams } from 'next/navigation'
 import { useSyncExternalStore } from 'react'
+import { createStore } from 'zustand'
 
-const listeners = new Set<() => void>()
+/** Counts the changes of the history by this page, for which the browser has no event. */
+const writes = createStore(() => 0)
 
 function subscribe(listener: () => void): () => void {
-  listeners.add(listener)
+  const unsubscribe = writes.subscribe(listener)
   window.addEventListener('popstate', listener)
   return () => {
-    listeners.delete(listener)
+    unsubscribe()
     window.removeEventListener('popstate', listener)
   }
 }
@@ -23,7 +25,7 @@ export function interceptQueryChanges(next: typeof interceptor): void {
 
 export function writeHistory(mode: 'push' | 'replace', address: string | URL, state: object | null): void {
   window.history[`${mode}State`](state, '', address)
-  for (const listener of listeners) listener()
+  writes.setState((count) => count + 1)
 }
 
 /** Moves to another address of the open page. Nothing is loaded, so it also works while the node is unreachable. */

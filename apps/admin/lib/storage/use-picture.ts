@@ -1,6 +1,6 @@
 'use client'
 import { type RefObject, useEffect, useMemo, useState } from 'react'
-import { useFailoverNode } from '../failover/use-node-url.ts'
+import { useFailoverNode } from '../failover/current-node.ts'
 import { cachedPicture, downloadPicture } from './picture-cache.ts'
 
 /** `scrollMargin` applies to scrolling containers, in the browsers that support it. */

@@ -1,8 +1,11 @@
 /** Loads the parts of the catalogue that the chat's first paint does not need. */
+
+import { createStore } from 'zustand'
 import { addConsoleMessages, language } from '../i18n.ts'
 
 const requested = new Set<string>()
-const listeners = new Set<() => void>()
+/** Counts the parts that have arrived. */
+export const loadedParts = createStore(() => 0)
 
 /** A failed load is repeated at the next call. */
 export function loadPart(part: 'console' | 'node'): void {
@@ -12,18 +15,13 @@ export function loadPart(part: 'console' | 'node'): void {
   const script = Object.assign(document.createElement('script'), { src })
   script.onload = () => {
     addConsoleMessages()
-    for (const listener of listeners) listener()
+    loadedParts.setState((count) => count + 1)
   }
   script.onerror = () => {
     requested.delete(part)
     script.remove()
   }
   document.head.append(script)
-}
-
-export function subscribeParts(listener: () => void): () => void {
-  listeners.add(listener)
-  return () => listeners.delete(listener)
 }
 
 const idleMs = 3000

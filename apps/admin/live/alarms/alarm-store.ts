@@ -13,6 +13,7 @@ import type { AlarmsApi, AlarmsQuery } from '@holdfast/api/contract/alarms'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { isRewrite } from '@holdfast/api/contract/protocol'
+import { createStore } from 'zustand'
 import {
   type Alarm,
   type AlarmMessage,
@@ -83,8 +84,6 @@ export type TabAction =
   | { kind: 'dismiss-help'; key: string }
   | { kind: 'answer'; answer: UnsentAnswer }
 
-type RepeatListener = (key: string, isReminder: boolean) => void
-
 interface AlarmStoreOptions {
   client: AnswerClient & Pick<Client, 'channels'>
   list: (query: Partial<AlarmsQuery>) => ReturnType<AlarmsApi['list']>
@@ -98,9 +97,9 @@ export class AlarmStore {
     this.#publish()
   })
   tellOtherTabs: ((action: TabAction) => void) | undefined
+  readonly published = createStore(() => noAlarms)
   readonly #o: AlarmStoreOptions
-  readonly #listeners = new Set<() => void>()
-  readonly #repeatListeners = new Set<RepeatListener>()
+  readonly #lastRepeat = createStore(() => ({ key: '', isReminder: false }))
   readonly #alarms = new Map<string, Alarm>()
   /** By alarm key: the value of `#changes` at its last frame. */
   readonly #changedAt = new Map<string, number>()
@@ -118,7 +117,6 @@ export class AlarmStore {
   #lookup: ReturnType<typeof setTimeout> | undefined
   #retry: ReturnType<typeof setTimeout> | undefined
   #isStopped = false
-  #state = noAlarms
 
   constructor(options: AlarmStoreOptions) {
     this.#o = options
@@ -141,18 +139,12 @@ export class AlarmStore {
   }
 
   get state(): AlarmsState {
-    return this.#state
-  }
-
-  readonly subscribe = (listener: () => void): (() => void) => {
-    this.#listeners.add(listener)
-    return () => this.#listeners.delete(listener)
+    return this.published.getState()
   }
 
   /** Reports each repeat or reminder that the node sends; returns the function that ends this. */
-  onRepeat(listener: RepeatListener): () => void {
-    this.#repeatListeners.add(listener)
-    return () => this.#repeatListeners.delete(listener)
+  onRepeat(listener: (key: string, isReminder: boolean) => void): () => void {
+    return this.#lastRepeat.subscribe(({ key, isReminder }) => listener(key, isReminder))
   }
 
   /** Follows the connection; returns the function that stops it. */
@@ -288,7 +280,7 @@ export class AlarmStore {
     this.#alarms.set(key, alarm)
     // New content rings by itself.
     if (ring && known && isRinging(known) && contentKey(known) === contentKey(alarm))
-      for (const listener of this.#repeatListeners) listener(key, reminder === true)
+      this.#lastRepeat.setState({ key, isReminder: reminder === true })
   }
 
   #reloadAfter(ms: number): void {
@@ -380,7 +372,7 @@ export class AlarmStore {
   }
 
   #publishSoon(): void {
-    if (this.#state.all.length <= stormAlarms) this.#publish()
+    if (this.state.all.length <= stormAlarms) this.#publish()
     else this.#publishing ??= setTimeout(() => this.#publish(), publishMs)
   }
 
@@ -391,7 +383,7 @@ export class AlarmStore {
     for (const { key } of closed.slice(0, -closedMax)) this.#forget(key)
     const all = this.#visible().sort((a, b) => b.at - a.at || b.seq - a.seq)
     const isArchived = ({ channel }: Alarm) => this.#o.client.channels.get(channel)?.archived
-    this.#state = {
+    this.published.setState({
       all,
       waiting: strictestFirst(all.filter((alarm) => isRinging(alarm) && !isArchived(alarm))),
       helpNotice: all.find(({ newHelpRequests }) => newHelpRequests > 0),
@@ -399,8 +391,7 @@ export class AlarmStore {
       refusal: this.#refusal,
       unstored: this.#unstored,
       connects: this.#connects,
-    }
-    for (const listener of this.#listeners) listener()
+    })
   }
 }
 

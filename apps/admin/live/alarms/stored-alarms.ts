@@ -75,7 +75,7 @@ export function storeOpenAlarms({ person, client, alarms }: Parts): () => void {
     client.on('state', ({ state }) => {
       if (state === 'waiting') void restore()
     }),
-    alarms.subscribe(() => {
+    alarms.published.subscribe(() => {
       // A disconnected tab must not overwrite newer data.
       if (alarms.state.connects > 0 && (client.state === 'live' || client.state === 'read-only'))
         writing ??= setTimeout(write, writeDelayMs)

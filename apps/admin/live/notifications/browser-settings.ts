@@ -1,11 +1,13 @@
 /** The notification settings of this browser, and its permission. Unlike the preferences, they do not follow the user. */
 
 import { useSyncExternalStore } from 'react'
+import { createStore } from 'zustand'
 import { browserItems } from '../../lib/storage/items.ts'
 
 const keys = { notifications: 'holdfast-notices', sound: 'holdfast-sound', hint: 'holdfast-notices-hint' }
 type Setting = keyof typeof keys
-const listeners = new Set<() => void>()
+/** Counts the changes by this page, for which the browser has no event. */
+const changes = createStore(() => 0)
 /** Values that could not be stored; they last until the page is closed. */
 const unstored = new Map<Setting, boolean>()
 
@@ -17,7 +19,7 @@ export function isOn(setting: Setting): boolean {
 export function turn(setting: Setting, value: boolean): void {
   if (browserItems.write(keys[setting], value ? 'on' : 'off')) unstored.delete(setting)
   else unstored.set(setting, value)
-  for (const listener of listeners) listener()
+  changes.setState((count) => count + 1)
 }
 
 export type Permission = NotificationPermission | 'unsupported'
@@ -29,17 +31,17 @@ export const permission = (): Permission =>
 /** Opens the browser's prompt unless the user has decided before. Call it from a click. */
 export async function requestPermission(): Promise<boolean> {
   if (permission() === 'default') await Notification.requestPermission()
-  for (const listener of listeners) listener()
+  changes.setState((count) => count + 1)
   return permission() === 'granted'
 }
 
 function subscribe(listener: () => void): () => void {
-  listeners.add(listener)
+  const unsubscribe = changes.subscribe(listener)
   // The focus returns when the user has changed the permission in the browser's own settings.
   const events = ['storage', 'focus']
   for (const event of events) window.addEventListener(event, listener)
   return () => {
-    listeners.delete(listener)
+    unsubscribe()
     for (const event of events) window.removeEventListener(event, listener)
   }
 }

@@ -1,5 +1,6 @@
 'use client'
-import { useEffect, useSyncExternalStore } from 'react'
+import { useEffect } from 'react'
+import { create } from 'zustand'
 import { confirmLeave } from '../../components/dialogs/unsaved-changes.ts'
 /** The page's side of the service worker (service-worker/worker.ts). Every feature but offline start works without one. */
 import { useRouter } from '../../lib/failover/use-router.ts'
@@ -12,21 +13,8 @@ const registerDelayMs = 2_000
 /** Read once, because the router removes the tag during a navigation. */
 const pageBuild = globalThis.document?.querySelector<HTMLMetaElement>('meta[name="holdfast-build"]')?.content
 
-let isOutdated = false
-const listeners = new Set<() => void>()
-
-function subscribe(listener: () => void): () => void {
-  listeners.add(listener)
-  return () => listeners.delete(listener)
-}
-
 /** Whether the node serves another build than the one that this page runs. */
-export const useIsOutdated = (): boolean =>
-  useSyncExternalStore(
-    subscribe,
-    () => isOutdated,
-    () => false,
-  )
+export const useIsOutdated = create(() => false)
 
 async function register(): Promise<void> {
   try {
@@ -56,8 +44,7 @@ export function useServiceWorker(isConnected: boolean): void {
         if (pathname === window.location.pathname) changeQuery(pathname + search)
         else confirmLeave(() => router.push(pathname + search))
       } else if (data.type === 'installed') {
-        isOutdated = pageBuild !== undefined && data.build !== pageBuild
-        for (const listener of listeners) listener()
+        useIsOutdated.setState(pageBuild !== undefined && data.build !== pageBuild)
       }
     }
     navigator.serviceWorker.addEventListener('message', onMessage)

@@ -123,7 +123,7 @@ export class StoredHistory {
       () => document.removeEventListener('visibilitychange', onHidden),
       messaging.subscribe(onChange),
       subscribeStoreStatus(() => this.#schedule()),
-      people.onChange(() => this.#schedule()),
+      people.known.subscribe(() => this.#schedule()),
       queryClient.getQueryCache().subscribe(({ type }) => {
         if (type !== 'updated') return
         const previous = templates

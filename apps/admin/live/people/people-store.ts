@@ -8,6 +8,7 @@
 import { queryLimits } from '@holdfast/api/contract/limits'
 import type { NamedProfile, ProfilesGet } from '@holdfast/api/contract/profiles'
 import { replaceEqualDeep } from '@tanstack/react-query'
+import { createStore } from 'zustand'
 
 /** A smaller subscription takes further people. */
 const openBatchMax = 16
@@ -22,10 +23,9 @@ interface Batch {
 }
 
 export class PeopleStore {
+  /** Replaced at each change. Null: erased or unknown. */
+  readonly known = createStore<ReadonlyMap<string, NamedProfile | null>>(() => new Map())
   readonly #subscribe: Subscribe
-  readonly #listeners = new Set<() => void>()
-  /** Null: erased or unknown. */
-  #known: ReadonlyMap<string, NamedProfile | null> = new Map()
   readonly #batches: Batch[] = []
   /** The open conversations; `ids` is null until the node has answered. */
   readonly #authors = new Set<{ ids: readonly string[] | null }>()
@@ -39,16 +39,6 @@ export class PeopleStore {
     this.#subscribe = subscribe
   }
 
-  /** Replaced at each change. */
-  get known(): ReadonlyMap<string, NamedProfile | null> {
-    return this.#known
-  }
-
-  readonly onChange = (listener: () => void): (() => void) => {
-    this.#listeners.add(listener)
-    return () => this.#listeners.delete(listener)
-  }
-
   /** Undefined until the node has answered. The same object is returned until the person changes. */
   get(id: string): NamedProfile | null | undefined {
     if (id !== '' && !this.#followed.has(id)) {
@@ -57,7 +47,7 @@ export class PeopleStore {
       if (!this.#isFlushDue) queueMicrotask(() => this.#flush())
       this.#isFlushDue = true
     }
-    return id === '' ? null : this.#known.get(id)
+    return id === '' ? null : this.known.getState().get(id)
   }
 
   /** @returns the function that ends this */
@@ -81,15 +71,15 @@ export class PeopleStore {
   restore(people: readonly NamedProfile[]): void {
     this.#put(
       [],
-      people.filter(({ id }) => !this.#known.has(id)),
+      people.filter(({ id }) => !this.known.getState().has(id)),
     )
   }
 
   clear(): void {
     for (const { end } of this.#batches.splice(0)) end()
-    this.#known = new Map()
     this.#followed.clear()
     this.#wanted.clear()
+    this.known.setState(new Map(), true)
   }
 
   #flush(): void {
@@ -116,10 +106,10 @@ export class PeopleStore {
   }
 
   #put(asked: readonly string[], people: readonly NamedProfile[]): void {
+    const known = this.known.getState()
     const answers = new Map<string, NamedProfile | null>(asked.map((id) => [id, null]))
-    for (const person of people) answers.set(person.id, replaceEqualDeep(this.#known.get(person.id), person))
-    if ([...answers].every(([id, person]) => this.#known.get(id) === person)) return
-    this.#known = new Map([...this.#known, ...answers])
-    for (const listener of this.#listeners) listener()
+    for (const person of people) answers.set(person.id, replaceEqualDeep(known.get(person.id), person))
+    if ([...answers].every(([id, person]) => known.get(id) === person)) return
+    this.known.setState(new Map([...known, ...answers]), true)
   }
 }

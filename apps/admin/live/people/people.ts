@@ -1,7 +1,8 @@
 'use client'
 import type { NamedProfile } from '@holdfast/api/contract/profiles'
 import { QueryObserver } from '@tanstack/react-query'
-import { useEffect, useSyncExternalStore } from 'react'
+import { useEffect } from 'react'
+import { useStore } from 'zustand'
 import { queryClient, trpc } from '../../lib/api.ts'
 import { PeopleStore } from './people-store.ts'
 
@@ -14,16 +15,9 @@ export const people = new PeopleStore((query, onData) => {
   })
 })
 
-const subscribeToNothing = () => () => {}
-const none = () => undefined
-
 /** Looks up 1 user or program. Without an ID, it loads nothing. */
 export const usePerson = (id: string | undefined): NamedProfile | undefined =>
-  useSyncExternalStore(
-    id ? people.onChange : subscribeToNothing,
-    () => people.get(id ?? '') ?? undefined,
-    none,
-  )
+  useStore(people.known, () => people.get(id ?? '') ?? undefined)
 
 export const useProfile = (person: string): NamedProfile['profile'] => usePerson(person)?.profile
 

@@ -1,14 +1,13 @@
 'use client'
 import { t } from '@lingui/core/macro'
-import { useMemo, useSyncExternalStore } from 'react'
+import { useMemo } from 'react'
+import { useStore } from 'zustand'
 import type { Author } from './author.tsx'
 import { people } from './people.ts'
 
-const known = () => people.known
-
 /** Looks up who wrote an entry. The same id gives the same object until that person changes. */
 export function useAuthorOf(): (id: string) => Author {
-  const version = useSyncExternalStore(people.onChange, known, known)
+  const version = useStore(people.known)
   // biome-ignore lint/correctness/useExhaustiveDependencies: a new function makes its callers look again
   return useMemo(() => {
     const strangers = new Map<string, Author>()

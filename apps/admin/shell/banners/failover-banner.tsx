@@ -1,7 +1,7 @@
 'use client'
 import { t } from '@lingui/core/macro'
 import { Notice } from '../../components/notice/notice.tsx'
-import { useFailoverNode } from '../../lib/failover/use-node-url.ts'
+import { useFailoverNode } from '../../lib/failover/current-node.ts'
 
 /** The console's subscriptions and its other pages come only from the page's own node. */
 export function FailoverBanner() {

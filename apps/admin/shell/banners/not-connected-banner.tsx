@@ -1,11 +1,11 @@
 'use client'
 import { t } from '@lingui/core/macro'
-import { useContext, useSyncExternalStore } from 'react'
+import { useContext } from 'react'
 import { OtherNodesLinks } from '../../components/failures/other-nodes-links.tsx'
 import { useNow } from '../../components/hooks/use-now.ts'
 import { Notice, NoticeButton } from '../../components/notice/notice.tsx'
 import { clockOffsetMs } from '../../lib/clock.ts'
-import { probeNow, reachability, subscribeReachability } from '../../lib/connection/reachability.ts'
+import { probeNow, useReachability } from '../../lib/connection/reachability.ts'
 import { formatDuration } from '../../lib/format.ts'
 import { useStoreStatus } from '../../live/offline/use-offline-store.ts'
 import { MessagingContext, useLiveOr } from '../../live/use-messaging.tsx'
@@ -16,7 +16,7 @@ export const quietMs = 1_500
 /** The chat's notice for a node that does not respond. */
 export function NotConnectedBanner() {
   const link = useLiveOr(null, (state) => state.link)
-  const node = useSyncExternalStore(subscribeReachability, reachability, reachability)
+  const node = useReachability()
   const isDown = link?.state === 'waiting' || (!node.reachable && link?.state !== 'live')
   return isDown && <Message since={link?.since ?? node.since ?? 0} />
 }

@@ -1,18 +1,13 @@
 'use client'
-import { useContext, useState, useSyncExternalStore } from 'react'
+import { useContext, useState } from 'react'
 import { useOverlay } from '../../../components/dialogs/overlays.ts'
+import { mediaHook } from '../../../components/hooks/use-media.ts'
 import { usePageQuery } from '../../../lib/navigation/page-query.ts'
 import { isRollCall } from '../../../live/alarms/alarm.ts'
 import { RingerContext, useRinger } from '../ringer/use-ringer.ts'
 
 /** A phone in either orientation. */
-const phoneQuery = '(max-width: 48rem), (max-height: 30rem)'
-
-function subscribe(listener: () => void): () => void {
-  const query = matchMedia(phoneQuery)
-  query.addEventListener('change', listener)
-  return () => query.removeEventListener('change', listener)
-}
+const useIsSmall = mediaHook('(max-width: 48rem), (max-height: 30rem)')
 
 export interface BannerSize {
   size: 'none' | 'bar' | 'banner' | 'full-screen'
@@ -26,11 +21,7 @@ export function useBannerSize(): BannerSize {
   const ringer = useContext(RingerContext)
   const { items, isMinimized } = useRinger()
   const waiting = items.flatMap((item) => (item.kind === 'alarm' ? item.alarm : []))
-  const isPhone = useSyncExternalStore(
-    subscribe,
-    () => matchMedia(phoneQuery).matches,
-    () => false,
-  )
+  const isPhone = useIsSmall()
   const query = usePageQuery()
   // The Alarms page shows the same texts, and must stay usable during a storm.
   const isListed =

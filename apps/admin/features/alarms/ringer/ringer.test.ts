@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { createStore } from 'zustand'
 import { possibleAnswers } from '../../../live/alarms/alarm.ts'
 import { closed, message, tab as storeTab, view } from '../../../live/alarms/alarm-store-fixture.ts'
 import { Ringer, repeatMs, silenceMs } from './ringer.ts'
@@ -6,8 +7,13 @@ import { Ringer, repeatMs, silenceMs } from './ringer.ts'
 function tab(stored = new Map<string, string>()) {
   const parts = storeTab()
   const link = { isConnected: true }
-  const listeners = new Set<() => void>()
-  const urgent = { state: { messages: [] }, subscribe: (each) => listeners.add(each) && (() => {}) }
+  const published = createStore(() => ({ messages: [] }))
+  const urgent = {
+    published,
+    get state() {
+      return published.getState()
+    },
+  }
   const ringer = new Ringer({
     ...{ alarms: parts.store, urgent, personId: 'p', isConnected: () => link.isConnected },
     storage: {
@@ -18,10 +24,8 @@ function tab(stored = new Map<string, string>()) {
   onTestFinished(ringer.start())
   const rings: string[] = []
   ringer.onRing((item) => rings.push(item.kind === 'message' ? item.key : item.alarm.id))
-  const setUrgent = (...keys: string[]) => {
-    urgent.state = { messages: keys.map((key) => ({ key, channel: 'c' })) }
-    for (const listener of listeners) listener()
-  }
+  const setUrgent = (...keys: string[]) =>
+    published.setState({ messages: keys.map((key) => ({ key, channel: 'c' })) })
   const spool = (...ids: string[]) =>
     parts.emit('unstored', {
       alarms: ids.map((id) => ({ id, channel: 'c', from: 'ups', rings: true, priority: 'urgent' })),
@@ -109,7 +113,7 @@ test('a storm of normal alarms is grouped, and does not delay an urgent one', ()
 test('a storm rings and renders a few times, and keeps every alarm', async () => {
   const { store, emit, rings, waiting } = tab()
   let renders = 0
-  store.subscribe(() => renders++)
+  store.published.subscribe(() => renders++)
   for (let seq = 1; seq <= 2_000; seq++) {
     emit('alarm', { alarm: view(seq) })
     vi.advanceTimersByTime(10)

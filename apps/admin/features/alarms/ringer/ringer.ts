@@ -5,6 +5,8 @@
  * 2. The node sends the repeats of an alarm. The tab repeats the rest, and everything while it has no connection.
  * 3. Silence stops the sound of the whole list. An alarm that the user can acknowledge rings again after 1 minute.
  */
+
+import { createStore } from 'zustand'
 import type { Items } from '../../../lib/storage/items.ts'
 import type { AlarmStore } from '../../../live/alarms/alarm-store.ts'
 import { StoredKeys } from '../../../live/offline/stored-keys.ts'
@@ -34,8 +36,8 @@ export interface RingerState {
 export const nothingRings: RingerState = { items: [], newestFirst: [], isSilenced: false, isMinimized: false }
 
 interface RingerOptions {
-  alarms: Pick<AlarmStore, 'state' | 'subscribe' | 'onRepeat'>
-  urgent: Pick<UrgentInbox, 'state' | 'subscribe'>
+  alarms: Pick<AlarmStore, 'state' | 'published' | 'onRepeat'>
+  urgent: Pick<UrgentInbox, 'state' | 'published'>
   isConnected(): boolean
   personId: string
   storage: Items
@@ -44,9 +46,9 @@ interface RingerOptions {
 export const returnsAfterSilence = ({ repeatedBy }: RingItem): boolean => repeatedBy.length > 0
 
 export class Ringer {
+  readonly published = createStore(() => nothingRings)
   readonly #o: RingerOptions
-  readonly #listeners = new Set<() => void>()
-  readonly #ringListeners = new Set<(item: RingItem, cause: RingCause) => void>()
+  readonly #lastRing = createStore<{ item: RingItem; cause: RingCause } | null>(() => null)
   /** The contents that stay silent. */
   readonly #silenced: StoredKeys
   /** Keys of the items whose ring was deferred. */
@@ -61,7 +63,6 @@ export class Ringer {
   #isGapUrgent = false
   #silence: ReturnType<typeof setTimeout> | undefined
   #repeat: ReturnType<typeof setTimeout> | undefined
-  #state = nothingRings
 
   constructor(options: RingerOptions) {
     this.#o = options
@@ -69,18 +70,12 @@ export class Ringer {
   }
 
   get state(): RingerState {
-    return this.#state
-  }
-
-  readonly subscribe = (listener: () => void): (() => void) => {
-    this.#listeners.add(listener)
-    return () => this.#listeners.delete(listener)
+    return this.published.getState()
   }
 
   /** Reports each ring; returns the function that ends this. */
   onRing(listener: (item: RingItem, cause: RingCause) => void): () => void {
-    this.#ringListeners.add(listener)
-    return () => this.#ringListeners.delete(listener)
+    return this.#lastRing.subscribe((ring) => ring && listener(ring.item, ring.cause))
   }
 
   /** Follows the stores and the other tabs; returns the function that stops it. */
@@ -89,8 +84,8 @@ export class Ringer {
     this.#tabs = new BroadcastChannel(`holdfast-ringer ${personId}`)
     this.#tabs.onmessage = () => this.#beginSilence()
     const endings = [
-      alarms.subscribe(() => this.#update()),
-      urgent.subscribe(() => this.#update()),
+      alarms.published.subscribe(() => this.#update()),
+      urgent.published.subscribe(() => this.#update()),
       alarms.onRepeat((key, isReminder) => this.#repeated(key, isReminder)),
     ]
     return () => {
@@ -205,19 +200,18 @@ export class Ringer {
     this.#isMinimized = false
     this.#rungAt = performance.now()
     this.#scheduleRepeat()
-    for (const listener of this.#ringListeners) listener(item, cause)
+    this.#lastRing.setState({ item, cause })
     this.#publish()
   }
 
   #publish(): void {
     const items = this.#items
-    if (items.length === 0 && this.#state.items.length === 0) return
-    this.#state = {
+    if (items.length === 0 && this.state.items.length === 0) return
+    this.published.setState({
       items,
       newestFirst: this.#newestFirst,
       isSilenced: items.every((item) => this.#isSilenced(item)),
       isMinimized: this.#isMinimized,
-    }
-    for (const listener of this.#listeners) listener()
+    })
   }
 }

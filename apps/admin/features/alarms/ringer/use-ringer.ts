@@ -1,13 +1,12 @@
 'use client'
-import { createContext, useContext, useSyncExternalStore } from 'react'
+import { createContext, useContext } from 'react'
+import { createStore, useStore } from 'zustand'
 import { nothingRings, type Ringer, type RingerState } from './ringer.ts'
 
 export const RingerContext = createContext<Ringer | null>(null)
 
-const toNothing = () => () => {}
+const beforeConnection = createStore(() => nothingRings)
 
 export function useRinger(): RingerState {
-  const ringer = useContext(RingerContext)
-  const read = () => ringer?.state ?? nothingRings
-  return useSyncExternalStore(ringer?.subscribe ?? toNothing, read, read)
+  return useStore(useContext(RingerContext)?.published ?? beforeConnection)
 }

@@ -6,14 +6,14 @@ import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { useQuery } from '@tanstack/react-query'
 import { usePathname } from 'next/navigation'
-import { lazy, useEffect, useSyncExternalStore } from 'react'
+import { lazy, useEffect } from 'react'
 import { OnDemand } from '../../../components/failures/on-demand.tsx'
 import { OtherNodesLinks } from '../../../components/failures/other-nodes-links.tsx'
 import { Notice, NoticeLink } from '../../../components/notice/notice.tsx'
 import { liveQueries, trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
-import { reachability, subscribeReachability } from '../../../lib/connection/reachability.ts'
-import { readOnlyReason, subscribeReadOnly } from '../../../lib/connection/read-only.ts'
+import { useReachability } from '../../../lib/connection/reachability.ts'
+import { useReadOnlyReason } from '../../../lib/connection/read-only.ts'
 import { paths } from '../../../lib/paths.ts'
 import { useNodeText } from '../../../live/use-node-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
@@ -35,9 +35,9 @@ export function QuorumBanner() {
     }),
   )
   const { refetch } = status
-  useEffect(() => (mayAsk ? subscribeReadOnly(() => void refetch()) : undefined), [mayAsk, refetch])
-  const { reachable } = useSyncExternalStore(subscribeReachability, reachability, reachability)
-  const heard = useSyncExternalStore(subscribeReadOnly, readOnlyReason, () => null)
+  useEffect(() => (mayAsk ? useReadOnlyReason.subscribe(() => void refetch()) : undefined), [mayAsk, refetch])
+  const { reachable } = useReachability()
+  const heard = useReadOnlyReason()
   // Where the node can be asked its answer decides; a notice may be older. At a site that is cut off it cannot.
   const reason = useNodeText(
     status.data === undefined || status.isError

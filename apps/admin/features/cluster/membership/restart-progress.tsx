@@ -3,10 +3,10 @@
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert, Button, Card, CardBody, ProgressStep, ProgressStepper, Title } from '@patternfly/react-core'
-import { useEffect, useState, useSyncExternalStore } from 'react'
+import { useEffect, useState } from 'react'
 import { useNow } from '../../../components/hooks/use-now.ts'
 import { nodeNow } from '../../../lib/clock.ts'
-import { reachability, subscribeReachability } from '../../../lib/connection/reachability.ts'
+import { useReachability } from '../../../lib/connection/reachability.ts'
 import { stepLabel } from './join/join-steps.ts'
 
 /** Longer than any restart seen; from then on somebody should look. */
@@ -29,7 +29,7 @@ export function RestartProgress(props: RestartProgressProps) {
   const { isDone, onDone } = props
   const [startedAt] = useState(nodeNow)
   const now = useNow()
-  const { reachable } = useSyncExternalStore(subscribeReachability, reachability, reachability)
+  const { reachable } = useReachability()
   const [wasGone, setWasGone] = useState(false)
   useEffect(() => {
     if (!reachable) setWasGone(true)

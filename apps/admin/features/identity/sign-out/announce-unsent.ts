@@ -11,7 +11,7 @@ export function announceUnsent(messaging: Messaging, alarms: AlarmStore): () => 
       ...unsentIds(messaging.state.sends),
       ...[...alarms.answers.unsent.values()].map(({ id }) => id),
     ])
-  const endings = [messaging.subscribe(update), alarms.subscribe(update), () => announce([])]
+  const endings = [messaging.subscribe(update), alarms.published.subscribe(update), () => announce([])]
   update()
   return () => {
     for (const end of endings) end()

@@ -5,14 +5,14 @@ import { CogIcon } from '@patternfly/react-icons/dist/esm/icons/cog-icon'
 import { LaptopIcon } from '@patternfly/react-icons/dist/esm/icons/laptop-icon'
 import { SignOutAltIcon } from '@patternfly/react-icons/dist/esm/icons/sign-out-alt-icon'
 import { TachometerAltIcon } from '@patternfly/react-icons/dist/esm/icons/tachometer-alt-icon'
-import { lazy, useSyncExternalStore } from 'react'
+import { lazy } from 'react'
 import { showDialog } from '../../../components/chat/dialogs.tsx'
 import { MenuGroup, MenuItem } from '../../../components/chat/menu.tsx'
 import { useIsPhone } from '../../../components/hooks/use-media.ts'
 import { useRouter } from '../../../lib/failover/use-router.ts'
 import { paths } from '../../../lib/paths.ts'
 import { roleTitles } from '../../../lib/text/role-titles.ts'
-import { currentTheme, setTheme, subscribeTheme, themes } from '../../../lib/theme.ts'
+import { setTheme, themes, useTheme } from '../../../lib/theme.ts'
 import { useLive } from '../../../live/use-messaging.tsx'
 import { useNodeName } from '../../../session/use-node-name.ts'
 import { useAllowed, useSession } from '../../../session/use-session.ts'
@@ -31,7 +31,7 @@ export function AccountMenuItems() {
   const signOut = useSignOut()
   const nodeName = useNodeName()
   const { name: login, role } = useSession()
-  const chosen = useSyncExternalStore(subscribeTheme, currentTheme, () => 'system')
+  const chosen = useTheme((theme) => theme.chosen)
   const themeWords = { system: t`System theme`, light: t`Light theme`, dark: t`Dark theme` }
   const may = useAllowed()
   const isPhone = useIsPhone()

@@ -14,6 +14,7 @@ import { type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { editedData } from '@holdfast/api/contract/message-data'
+import { createStore } from 'zustand'
 import { nodeNow } from '../../../lib/clock.ts'
 import type { Items } from '../../../lib/storage/items.ts'
 import { waitsForReading } from '../../../live/channels/read-receipts.ts'
@@ -49,9 +50,9 @@ interface UrgentInboxOptions {
 }
 
 export class UrgentInbox {
+  readonly published = createStore(() => noUrgent)
   readonly #o: UrgentInboxOptions
   readonly #opened: StoredKeys
-  readonly #listeners = new Set<() => void>()
   /** By channel id, then by key. */
   readonly #known = new Map<string, Map<string, UrgentMessage>>()
   /** By channel id: the sequence above which the node was asked. */
@@ -63,7 +64,6 @@ export class UrgentInbox {
   readonly #joined = new Map<string, string>()
   readonly #startedAt = nodeNow()
   #isStopped = false
-  #state = noUrgent
 
   constructor(options: UrgentInboxOptions) {
     this.#o = options
@@ -71,12 +71,7 @@ export class UrgentInbox {
   }
 
   get state(): UrgentState {
-    return this.#state
-  }
-
-  readonly subscribe = (listener: () => void): (() => void) => {
-    this.#listeners.add(listener)
-    return () => this.#listeners.delete(listener)
+    return this.published.getState()
   }
 
   /** Follows the connection; returns the function that stops it. */
@@ -233,7 +228,7 @@ export class UrgentInbox {
     }
   }
 
-  #publish(wanted = this.#state.requested): void {
+  #publish(wanted = this.state.requested): void {
     const messages: UrgentMessage[] = []
     for (const [id, known] of this.#known) {
       const channel = this.#o.live.state.channels.get(id)
@@ -245,11 +240,10 @@ export class UrgentInbox {
     }
     messages.sort((a, b) => a.at - b.at)
     const requested = messages.find(({ key }) => key === wanted?.key) ?? null
-    const before = this.#state
+    const before = this.state
     const isSame =
       messages.length === before.messages.length && messages.every((m, i) => m === before.messages[i])
     if (isSame && requested === before.requested) return
-    this.#state = { messages, requested }
-    for (const listener of this.#listeners) listener()
+    this.published.setState({ messages, requested })
   }
 }

@@ -1,18 +1,17 @@
 'use client'
-import { createContext, useContext, useSyncExternalStore } from 'react'
+import { createContext, useContext } from 'react'
+import { createStore, useStore } from 'zustand'
 import { isCleared } from '../../../live/alarms/alarm.ts'
 import { useAlarms } from '../../../live/alarms/use-alarms.ts'
 import { noUrgent, type UrgentInbox, type UrgentState } from './urgent-inbox.ts'
 
 export const UrgentContext = createContext<UrgentInbox | null>(null)
 
-const toNothing = () => () => {}
+const beforeConnection = createStore(() => noUrgent)
 
 /** A part of the inbox's state; `select` must return the same value while nothing changes. */
 export function useUrgent<Part>(select: (state: UrgentState) => Part): Part {
-  const inbox = useContext(UrgentContext)
-  const read = () => select(inbox?.state ?? noUrgent)
-  return useSyncExternalStore(inbox?.subscribe ?? toNothing, read, read)
+  return useStore(useContext(UrgentContext)?.published ?? beforeConnection, select)
 }
 
 /** The number of unopened urgent messages and ringing urgent alarms in the channels that `has` accepts. */

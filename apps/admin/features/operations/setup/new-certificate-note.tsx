@@ -3,16 +3,15 @@
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert, Button } from '@patternfly/react-core'
-import { useSyncExternalStore } from 'react'
 import { useNow } from '../../../components/hooks/use-now.ts'
-import { reachability, subscribeReachability } from '../../../lib/connection/reachability.ts'
+import { useReachability } from '../../../lib/connection/reachability.ts'
 
 /** With the facility's data the node gets another certificate, which the browser may refuse without a word. */
 const silentMs = 12_000
 
 export function useIsSilent(): boolean {
   useNow()
-  const { reachable, since } = useSyncExternalStore(subscribeReachability, reachability, reachability)
+  const { reachable, since } = useReachability()
   return !reachable && Date.now() - (since ?? 0) > silentMs
 }
 

@@ -1,8 +1,8 @@
 'use client'
 import { t } from '@lingui/core/macro'
-import { useEffect, useState, useSyncExternalStore } from 'react'
+import { useEffect, useState } from 'react'
 import { nodeNow } from '../../../../lib/clock.ts'
-import { readOnlyReason, subscribeReadOnly } from '../../../../lib/connection/read-only.ts'
+import { useReadOnlyReason } from '../../../../lib/connection/read-only.ts'
 import { failureOf } from '../../../../lib/errors.ts'
 import { useLive, useMessaging } from '../../../../live/use-messaging.tsx'
 import { shortTime } from '../../card/alarm-state.tsx'
@@ -38,7 +38,7 @@ function useSilentSince(): number | null {
 /** The reason why the list may be outdated or incomplete. */
 export function useWallWarning({ error }: Pick<Faults, 'error'>): WallWarning | null {
   const since = useSilentSince()
-  const isReadOnly = useSyncExternalStore(subscribeReadOnly, readOnlyReason, () => null) !== null
+  const isReadOnly = useReadOnlyReason() !== null
   const isLinkDown = useLive(({ coreLink: home }) => home?.isConnected === false)
   if (since !== null)
     return {
