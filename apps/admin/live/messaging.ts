@@ -423,6 +423,7 @@ export class Messaging {
         ...(format && { format }),
         ...(threadOnly && { threadOnly }),
         ...(alarmKey && { alarmKey }),
+        forward: send.forward,
         ...(files.length === 0 ? {} : { files, signal: cancel.signal, onDelayed }),
         ...(isTimeCritical(send) && { onDelayed }),
       })

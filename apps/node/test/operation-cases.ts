@@ -25,8 +25,11 @@ const constrained: Record<string, fc.Arbitrary<unknown>> = {
   alarmKey: fc.constantFrom('pump 3', 'Tür'),
 }
 
-/** Only a node may set `escalates`; undelivered.integration.test.ts follows it through a site, a resend and a webhook. */
-const omitted = ['channel', 'id', 'escalates']
+/**
+ * Only a node may set `escalates`; undelivered.integration.test.ts follows it through a site, a resend and a webhook. `forward` replaces
+ * other fields, so it has a test of its own.
+ */
+const omitted = ['channel', 'id', 'escalates', 'forward']
 
 function valuesOf(schema: Schema): fc.Arbitrary<unknown> {
   if (schema.const !== undefined) return fc.constant(schema.const)

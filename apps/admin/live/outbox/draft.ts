@@ -4,6 +4,7 @@ import { isTimeCritical, withFileNotice } from '@holdfast/api/client/text-first'
 import type { AckRequest } from '@holdfast/api/contract/alarm-state'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import { voiceNoteSeconds } from '@holdfast/api/contract/file-types'
+import type { ForwardRef } from '@holdfast/api/contract/forwarding'
 import type { Priority } from '@holdfast/api/contract/names'
 import { plural, t } from '@lingui/core/macro'
 import type { FileUpload } from '../uploads/file-upload.ts'
@@ -38,6 +39,7 @@ export interface Draft extends Urgency {
   place?: string
   /** Files that the node already has, instead of uploads. */
   fileIds?: string[]
+  forward?: ForwardRef
 }
 
 type Attachment = Pick<FileUpload, 'id' | 'name' | 'type'>

@@ -1,6 +1,7 @@
 /** Messages of this person that are not known to be stored, by channel. Pure, like the conversations beside which they are shown. */
 import type { MessageRef } from '@holdfast/api/client/queued'
 import type { AckRequest } from '@holdfast/api/contract/alarm-state'
+import type { ForwardRef } from '@holdfast/api/contract/forwarding'
 import type { Entry } from '@holdfast/api/contract/frames'
 import type { Priority } from '@holdfast/api/contract/names'
 
@@ -17,6 +18,7 @@ export interface PendingSend {
   withFiles?: boolean
   /** Files that the node already has, as in a forwarded message. */
   fileIds?: string[]
+  forward?: ForwardRef
   format?: 'markdown' | undefined
   at: number
   /** The node keeps it until the site's line to the facility is back. */

@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { forwardBody } from '@holdfast/api/contract/forwarding'
 import { inEnglish } from '@holdfast/api/contract/node-text'
 import { ruleOf } from '@holdfast/api/contract/operations'
 import * as fc from 'fast-check'
@@ -166,6 +167,33 @@ test('direct: an entry has every field of its operation', () => {
   // The notice calls a short silence of one fault shelving, and the cases draw their durations.
   const verbs = direct.all.notices.map((text) => text.split(' ')[0].replace('Shelved', 'Silenced'))
   expect(new Set(verbs)).toEqual(new Set(['Took', 'Released', 'Silenced', 'Ended']))
+})
+
+test('a disconnected site shows a forward with the node’s quote, which then follows its original', async () => {
+  const [source, channel] = [await core.newChannel([ann]), await core.newChannel([ann, bo])]
+  const { seq } = await core
+    .api(ann.token)
+    .messages.post.mutate({ channel: source, text: 'Crane 2 is locked' })
+  await settled(core, edge.node)
+  const [anns, bos] = [await edge.node.connect(ann), await edge.node.connect(bo)]
+  await cutLink(edge)
+  const body = forwardBody({ comment: 'FYI', author: 'Anna Berg', at: 0, text: 'You may lift.' })
+  anns.send({ t: 'send', channel, id: 'forward', body, forward: { channel: source, seq } })
+  const pending = await bos.next('pending', ({ id }) => id === 'forward')
+  expect(pending.data?.forwarded).toMatchObject({ from: ann.id, text: 'Crane 2 is locked' })
+  expect(JSON.stringify(pending)).not.toContain(source)
+  bos.send({ t: 'send', channel, id: 'outsider', body, forward: { channel: source, seq } })
+  expect(await bos.next('error', ({ id }) => id === 'outsider')).toMatchObject({ code: 'not-member' })
+  edge.line.repair()
+  const stored = await bos.next('entry', ({ id }) => id === 'forward')
+  expect([stored.data, stored.body]).toEqual([
+    pending.data,
+    expect.stringMatching(/^FYI.*> Crane 2 is locked$/s),
+  ])
+  anns.send({ t: 'delete', channel: source, id: 'deletion', seq })
+  const change = await bos.next('entry', ({ target }) => target === stored.seq)
+  expect(change.data?.forwarded).toMatchObject({ ended: 'deleted', text: 'This message was deleted.' })
+  await Promise.all([anns.close(), bos.close()])
 })
 
 test('outgoing webhook', async () => {

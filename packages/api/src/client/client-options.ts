@@ -1,4 +1,5 @@
 import type { AckRequest } from '../contract/alarm-state.ts'
+import type { ForwardRef } from '../contract/forwarding.ts'
 import type { ChannelState, Entry, PresenceState, ServerFrame } from '../contract/frames.ts'
 import type { Priority } from '../contract/names.ts'
 import type { ConnectionOptions, StateChange } from './connection.ts'
@@ -50,6 +51,8 @@ export interface SendOptions extends EditOptions {
   threadOnly?: boolean | undefined
   /** Ids of uploaded files that it carries. */
   files?: readonly string[]
+  /** The message to forward. The text is then a comment, to which the node adds the quote. */
+  forward?: ForwardRef | undefined
   /** Asks for acknowledgement. Without `priority`, the message is then urgent. */
   ack?: AckRequest | undefined
   /** The sender's name for the condition. Its messages with one key belong to one alarm. */

@@ -39,3 +39,16 @@ test.each([
     expect([exported, told]).toEqual([stored.length, missing])
   },
 )
+
+test('only a forward has its author in an export', async () => {
+  const typed = { seq: 1, at: 0, from: 'ben', kind: 'text', body: '> Forwarded from Ana' }
+  const entries = [typed, { ...typed, seq: 2, data: { forwarded: { author: 'Ana' } } }]
+  const messages = {
+    export: { mutate: async () => ({ channel: 'c', first: 1, last: 2 }) },
+    marks: { query: async () => [] },
+    page: { query: async () => ({ floor: 1, head: 2, entries }) },
+  }
+  const parts = exportMessages({ messages } as unknown as Api, { channel: 'c', format: 'csv' })
+  const lines = (await Array.fromAsync(parts, ({ text }) => text)).join('').trimEnd().split('\r\n')
+  expect(lines.map((line) => line.split(',').at(-1))).toEqual(['forwardedFrom', '', 'Ana'])
+})

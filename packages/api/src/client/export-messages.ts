@@ -9,8 +9,18 @@ import { csvLines } from './csv-lines.ts'
 export const exportFormats = ['csv', 'jsonl'] as const
 export type ExportFormat = (typeof exportFormats)[number]
 
-/** Scripts read these by position, so later fields are only in JSONL. */
-const columns = ['seq', 'at', 'from', 'text', 'priority', 'answers', 'files', 'lostNode'] as const
+/** Scripts read these by position, so a new one goes last. */
+const columns = [
+  'seq',
+  'at',
+  'from',
+  'text',
+  'priority',
+  'answers',
+  'files',
+  'lostNode',
+  'forwardedFrom',
+] as const
 
 /**
  * The parts of the file, oldest message first; what was deleted or only changes another message is left out.
@@ -78,6 +88,8 @@ const rowOf = (
   /** The edge node that it came through after that was lost: it is not certain who wrote it. */
   lostNode: lostNode ?? null,
   imported: data?.imported === true,
+  /** The author of a forward's quote. A text can only claim one. */
+  forwardedFrom: data?.forwarded?.author ?? null,
 })
 
 const tableOf = (rows: readonly ReturnType<typeof rowOf>[]): string =>

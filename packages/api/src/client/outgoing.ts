@@ -16,7 +16,7 @@ export function messageFrame(
   channel: string,
   id: string,
   body: string,
-  { priority, reply, threadOnly, files, format, ack, alarmKey, occurrence, allClear }: SendOptions,
+  { priority, reply, threadOnly, files, format, forward, ack, alarmKey, occurrence, allClear }: SendOptions,
 ): Submission {
   return {
     t: 'send',
@@ -29,6 +29,7 @@ export function messageFrame(
     ...(files === undefined ? {} : { files: [...files] }),
     ...(format && { format }),
     ...(threadOnly && { threadOnly }),
+    ...(forward && { forward }),
     ...(ack && {
       ack: {
         withinMs: ack.withinMs,

@@ -48,6 +48,8 @@ const meanings: {
     reply: 'Sequence of the entry replied to.',
     threadOnly:
       'Shows the reply only in its thread. Ignored for alarms, all-clears, urgent messages and `@channel`.',
+    forward:
+      'The message to [forward](#forwards): its `channel`, with its `seq` or with its `from` and `id`.',
     files: 'IDs of up to 20 uploaded files; see [files](#files).',
     ack: 'Asks for acknowledgement within `withinMs`, from `any` recipient or from `all`; with `all`, `rollCall` makes it a roll call, `onShift` asks only the members who hold a duty role, and `eachRole` needs only 1 answer for each duty role of the channel. Without `priority`, the message is then urgent.',
     alarmKey:
@@ -199,7 +201,7 @@ interface JsonSchema {
 const idPattern = '^[a-z]{1,3}_[0-9a-z]{20}$'
 
 function typeText(schema: JsonSchema): string {
-  if (schema.anyOf) return schema.anyOf.map(typeText).join(' or ')
+  if (schema.anyOf) return [...new Set(schema.anyOf.map(typeText))].join(' or ')
   if (schema.enum) return schema.enum.map((value) => `\`${JSON.stringify(value)}\``).join(', ')
   if (schema.type === 'integer') {
     const { minimum = Number.MIN_SAFE_INTEGER, maximum = Number.MAX_SAFE_INTEGER } = schema

@@ -21,6 +21,8 @@ export const features = {
   addressHeartbeats: '0.6.0',
   /** A core node spools the alarms of a gateway's clients. */
   delegatedSpool: '0.6.0',
+  /** The state machine makes a forward's quote, and keeps it current. */
+  forwards: '0.6.0',
 } as const
 
 export type Feature = keyof typeof features

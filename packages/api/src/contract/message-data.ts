@@ -1,6 +1,7 @@
 /** The `data` of a message: optional fields that a client may ignore, so a message must make sense without them. */
 
 import type { AckRequest, AlarmRef } from './alarm-state.ts'
+import type { ForwardedQuote } from './forwarding.ts'
 import type { Mentions } from './mentions.ts'
 import type { NodeText } from './node-text.ts'
 import type { FaultData } from './operations.ts'
@@ -12,6 +13,8 @@ export interface MessageData {
   nodeText?: NodeText
   /** Resolved by the node from the text; absent if it mentions nobody. */
   mentions?: Mentions
+  /** The message is a forward, and this is its quote. Only a node sets it. */
+  forwarded?: ForwardedQuote
   /** The reply appears only in its thread. */
   threadOnly?: true
   /** With `threadOnly`: the root's sequence, and the IDs of the other participants. Only the core sets it. */

@@ -131,10 +131,16 @@ export const alarmDataSchema = z.object({
     .optional(),
 })
 
-/** The optional fields of `send` that are stored as the message's `data` (message-data.ts). */
+export const forwardSchema = z.union([
+  z.object({ channel: idSchema, seq: seqSchema }),
+  queuedSchema.extend({ channel: idSchema }),
+])
+
+/** The optional fields of `send` that become the message's `data` (message-data.ts). */
 const messageData = {
   format: formatSchema.optional(),
   threadOnly: z.literal(true).optional(),
+  forward: forwardSchema.optional(),
   ...alarmDataSchema.shape,
 }
 export const messageDataFields = Object.keys(messageData)

@@ -3,6 +3,7 @@ import { type MessageRef, queuedRevision, refOf } from '@holdfast/api/client/que
 import { isTimeCritical } from '@holdfast/api/client/text-first'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import type { FileView } from '@holdfast/api/contract/files'
+import { ownText } from '@holdfast/api/contract/forwarding'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 /** Writing below a list of messages, for a channel and for a thread: the composer, the actions on messages, and their dialogs. */
@@ -83,13 +84,15 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
         setChosen({ kind: 'reply' })
       },
       edit: (entry: AnyMessage) => {
+        // The node keeps a forward's quote.
+        const text = entry.data?.forwarded ? ownText(entry.body) : entry.body
         setChosen({
           kind: 'edit',
           message: refOf(entry),
-          text: entry.body,
+          text,
           isAlarm: entry.data?.ack !== undefined,
         })
-        setChanged(entry.body)
+        setChanged(text)
       },
       remove: setRemoving,
       open: (file: FileView, seq?: number) => setOpened({ ...file, seq }),

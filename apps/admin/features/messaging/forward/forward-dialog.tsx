@@ -36,6 +36,7 @@ export function ForwardDialog({ message, onClose }: { message: Forwardable; onCl
         // A message has one format, and the quoted text must keep its meaning.
         format: message.data?.format,
         fileIds: files.map((file) => file.id),
+        forward: { channel: message.channel, from: message.from, id: message.id },
       })
     },
     onSuccess: (_, { title }) => {

@@ -1,14 +1,20 @@
 import { fileNames } from '@holdfast/api/contract/file-name'
-import { type Forward, parseForward } from '@holdfast/api/contract/forwarding'
+import { type Forward, ownText } from '@holdfast/api/contract/forwarding'
 import type { Entry } from '@holdfast/api/contract/frames'
 
-export type Forwardable = Pick<Entry, 'from' | 'at' | 'body' | 'files' | 'data' | 'writtenAt'>
+export type Forwardable = Pick<
+  Entry,
+  'channel' | 'id' | 'from' | 'at' | 'body' | 'files' | 'data' | 'writtenAt'
+>
 
-/** The quote for a message. Forwarding a forward that has no comment quotes the first author again. */
+/**
+ * The quote that the node is expected to make. It is sent along, for the queue to show, and for a node of the previous release, which
+ * stores it as an ordinary quote.
+ */
 export function quoteOf(message: Forwardable, author: string): Omit<Forward, 'comment'> {
   const { body, files = [], at, writtenAt = at } = message
-  const earlier = parseForward(body)
-  if (earlier?.comment === '') return earlier
+  const earlier = message.data?.forwarded
+  if (earlier?.id !== undefined && ownText(body) === '') return earlier
   const isOnlyFiles = body === fileNames(files) && forwardedFiles(message).length === files.length
   return { author, at: writtenAt, text: isOnlyFiles ? '' : body }
 }

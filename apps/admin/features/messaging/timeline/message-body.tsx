@@ -1,6 +1,6 @@
 'use client'
 import { linkParts } from '@holdfast/api/client/markdown/links'
-import { parseForward } from '@holdfast/api/contract/forwarding'
+import { ownText } from '@holdfast/api/contract/forwarding'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { plural, t } from '@lingui/core/macro'
 import { useState } from 'react'
@@ -33,17 +33,19 @@ interface BodyProps {
 
 /** A message's text as React elements, never as HTML. Each line has its own direction. */
 export function MessageBody({ text, data }: BodyProps) {
-  const forward = parseForward(text)
-  if (forward === null) return <FoldedText text={text} data={data} />
+  const quote = data?.forwarded
+  if (quote === undefined) return <FoldedText text={text} data={data} />
+  const comment = ownText(text)
   return (
     <>
-      {forward.comment !== '' && <FoldedText text={forward.comment} data={data} />}
-      <ForwardedQuote quote={forward}>
-        {forward.text !== '' && (
-          <FoldedText
-            text={forward.text}
-            data={{ ...(data?.format && { format: data.format }), ...(data?.ack && { ack: data.ack }) }}
-          />
+      {comment !== '' && <FoldedText text={comment} data={data} />}
+      <ForwardedQuote quote={quote}>
+        {quote.ended ? (
+          <p className={css.tombstone}>
+            {quote.ended === 'deleted' ? t`This message was deleted.` : t`This message was changed.`}
+          </p>
+        ) : (
+          quote.text !== '' && <FoldedText text={quote.text} data={data?.format && { format: data.format }} />
         )}
       </ForwardedQuote>
     </>

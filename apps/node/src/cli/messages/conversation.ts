@@ -8,6 +8,7 @@ import { createMessageIds } from '@holdfast/api/client/message-id'
 import type { MessageRef } from '@holdfast/api/client/queued'
 import { formatDeadline } from '@holdfast/api/contract/duration'
 import type { FileView } from '@holdfast/api/contract/files'
+import { ownText } from '@holdfast/api/contract/forwarding'
 import type { ChannelState, CoreLinkState, Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { exactName, findNamed, plainName } from '@holdfast/api/contract/name-text'
@@ -259,13 +260,26 @@ export const entryJson = (entry: ShownEntry, fromName: string) => ({
   ...(entry.seq === undefined && { pending: true }),
 })
 
+const indentedText = (message: Pick<Entry, 'body' | 'data'>): string =>
+  styledText(message).replaceAll(/\r?\n/g, nextLine)
+
+/** A forward's heading begins left of `nextLine`, where no message can write. */
+function textOf(entry: ShownEntry): string {
+  const { forwarded: quote, format } = entry.data ?? {}
+  if (quote === undefined) return indentedText(entry)
+  const heading = `\n  fwd  ${dim(`Forwarded from ${quote.author}, ${dateTime(quote.at)}:`)}`
+  const text =
+    quote.text && nextLine + indentedText({ body: quote.text, data: { ...(format && { format }) } })
+  return indentedText({ ...entry, body: ownText(entry.body) }) + heading + text
+}
+
 function lineOf(entry: ShownEntry, name: string): string {
   const waits =
     entry.seq === undefined ? ` ${dim(entry.kind === 'text' ? `(queued ${entry.id})` : '(queued)')}` : ''
   const target = entry.queued?.id ?? entry.target
   const head = `${dim(`${String(entry.seq ?? '').padStart(5)}  ${dateTime(entry.at)}`)}  ${bold(name)}${waits}`
   const urgent = entry.priority && entry.priority !== 'normal' ? `${red(`[${entry.priority}]`)} ` : ''
-  const body = styledText(entry).replaceAll(/\r?\n/g, nextLine) + (entry.files ?? []).map(fileLine).join('')
+  const body = textOf(entry) + (entry.files ?? []).map(fileLine).join('')
   if (entry.kind === 'delete') return `${head}  ${dim(`deleted message ${target ?? ''}`)}`
   if (entry.deleted) return `${head}  ${dim('(deleted)')}`
   if (entry.kind === 'edit' && body === '') return `${head}  ${dim(`edited message ${target ?? ''}`)}`

@@ -345,7 +345,9 @@ export class QueuedWrites {
 
   #pendingOf(operation: Operation, at: number): PendingEffect {
     const views = operation.files && this.#o.attachments?.()?.views(operation)
-    return { ...operation, e: 'pending', at, ...(views && { views }) }
+    // The readers of a forward must not learn the channel of its original.
+    const { forward, ...data } = operation.data ?? {}
+    return { ...operation, e: 'pending', at, ...(forward !== undefined && { data }), ...(views && { views }) }
   }
 
   #count(personNo: number, channelNo: number, more: number): void {

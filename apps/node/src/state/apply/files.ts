@@ -26,6 +26,7 @@ import { keptDataSql } from '../operations/thread-only-sql.ts'
 import { cancelAlarmOf } from './alarms.ts'
 import { append } from './entries.ts'
 import { type MessageWithFiles, scrubFileNames } from './erased-files.ts'
+import { addToSum, forgetUnused, releaseFiles, releaseUnshown, withPreview } from './file-release.ts'
 import { followOriginal } from './references.ts'
 
 /** Messages that lose their files by one command, so that no batch stops the writer for long. */
@@ -98,23 +99,6 @@ export function useFiles(
   return JSON.stringify(views)
 }
 
-const withPreview = ({ id, preview }: { id: string; preview?: string | null }): string[] =>
-  preview == null ? [id] : [id, preview]
-
-/** The messages from one key up to, not with, another are gone, and files that no other message carries with them. */
-export function releaseFiles(applying: Applying, from: number, to: number): void {
-  const released = applying.all<{ fileId: string }>(
-    'DELETE FROM file_use WHERE key >= ? AND key < ? RETURNING fileId',
-    from,
-    to,
-  )
-  if (released.length > 0) applying.changed('file_use', String(from))
-  forgetUnused(
-    applying,
-    released.map(({ fileId }) => fileId),
-  )
-}
-
 /** Uploads that no message carried yet were left out of the backup. */
 export function forgetUnsent(applying: Applying): void {
   const files = applying.all<{ id: string }>(
@@ -125,28 +109,6 @@ export function forgetUnsent(applying: Applying): void {
     files.map(({ id }) => id),
   )
 }
-
-function forgetUnused(applying: Applying, ids: readonly string[]): string[] {
-  const gone = [...new Set(ids)].filter((id) => {
-    const [file] = applying.all<Pick<FileRow, 'personNo' | 'size'>>(
-      'DELETE FROM file WHERE id = ? AND NOT EXISTS (SELECT 1 FROM file_use WHERE fileId = file.id) RETURNING personNo, size',
-      id,
-    )
-    if (file !== undefined) addToSum(applying, file.personNo, { files: -1, bytes: -file.size })
-    return file !== undefined
-  })
-  if (gone.length > 0) applying.effects.push({ e: 'files', added: [], removed: gone })
-  return gone
-}
-
-const addToSum = (applying: Applying, personNo: number, more: { files: number; bytes: number }) =>
-  applying.run(
-    `INSERT INTO file_sum (personNo, files, bytes) VALUES (?, ?, ?)
-      ON CONFLICT (personNo) DO UPDATE SET files = files + excluded.files, bytes = bytes + excluded.bytes`,
-    personNo,
-    more.files,
-    more.bytes,
-  )
 
 /** The first key that arrives is everybody's. */
 const addKey: Handler<{ secret: string; recipient: string }> = (applying, { secret, recipient }, actor) => {
@@ -298,16 +260,6 @@ export function eraseFilesOf(applying: Applying, personNo: number): string[] {
   return names.map(({ name }) => name)
 }
 
-/** A message carries nothing but what it still shows. */
-function releaseUnshown(applying: Applying, key: number, views: readonly FileView[]): void {
-  const shown = JSON.stringify(views.filter(({ expired }) => !expired).flatMap(withPreview))
-  applying.run(
-    'DELETE FROM file_use WHERE key = ? AND fileId NOT IN (SELECT value FROM json_each(?))',
-    key,
-    shown,
-  )
-}
-
 /** A file that no message shows any more goes, and its preview unless one shows that. It may itself be the preview of another one. */
 function drop(applying: Applying, file: FileRow): void {
   applying.run('DELETE FROM file_use WHERE fileId = ?', file.id)
@@ -330,10 +282,14 @@ const forget: Handler<{ ids: string[] }> = (applying, { ids }) =>
 const remove: Handler<{ id: string; entry: string }> = (applying, { id, entry }, actor) => {
   const person = applying.directory.people.get(actor.id) ?? refuse('not-found', msg`There is no such person.`)
   const file = applying.get<FileRow>(fileSql, id) ?? refuse('not-found', msg`There is no such file.`)
-  const uses = applying.all<{ key: number; sender: number; body: string; files: string }>(
-    'SELECT key, sender, body, files FROM message WHERE key IN (SELECT key FROM file_use WHERE fileId = ?) ORDER BY key',
+  const carriers = applying.all<MessageWithFiles & { sender: number; isForward: number }>(
+    `SELECT key, sender, body, files, data -> 'forwarded' IS NOT NULL AS isForward FROM message
+     WHERE key IN (SELECT key FROM file_use WHERE fileId = ?) ORDER BY key`,
     id,
   )
+  // A forward follows its original, so its channel needs no permission.
+  const originals = carriers.filter(({ isForward }) => !isForward)
+  const uses = originals.length > 0 ? originals : carriers
   if (uses.length === 0 && file.personNo !== person.no) refuse('not-found', msg`There is no such file.`)
   for (const { key, sender } of uses) {
     const by = admit('change', applying.directory.channelsByNo.get(channelNoOf(key)), person)

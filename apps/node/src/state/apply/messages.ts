@@ -18,7 +18,8 @@ import { isProtectedNotice, liveMessage, type TargetRow, targetSql } from '../op
 import { keptDataSql } from '../operations/thread-only-sql.ts'
 import { cancelAlarmOf, reviseAlarm, withAlarm } from './alarms.ts'
 import { append, type Stored, storedBefore } from './entries.ts'
-import { releaseFiles, useFiles } from './files.ts'
+import { releaseFiles } from './file-release.ts'
+import { useFiles } from './files.ts'
 import { followOriginal } from './references.ts'
 
 /** Messages that one retention command removes, so that no batch stops the writer for long. */

@@ -13,6 +13,7 @@ import { applyAlarmOperation } from './alarms.ts'
 import { applyAnnotation } from './annotations.ts'
 import { applyRelease, applySilence, applyTake } from './duty-operations.ts'
 import { type Stored, storedBefore } from './entries.ts'
+import { withForward, withKeptQuote } from './forwards.ts'
 import { applyMessage, applyPin, applyWithdrawal, type OnMessage } from './messages.ts'
 import { applyPreference } from './preferences.ts'
 import { withCurrentText } from './references.ts'
@@ -23,10 +24,14 @@ type Handler = (applying: Applying, operation: Operation, by: Participant) => St
 /** A handler must refuse before it writes: operations have no savepoint. */
 const handlers: Record<OperationName, Handler> = {
   send: (applying, operation, by) =>
-    withThread(applying, operation, by, (message) =>
-      withCurrentText(applying, message, (current) => applyMessage(applying, current, by)),
+    withForward(applying, operation, by, (whole) =>
+      withThread(applying, whole, by, (message) =>
+        withCurrentText(applying, message, (current) => applyMessage(applying, current, by)),
+      ),
     ),
-  edit: onMessage(editWithThread),
+  edit: onMessage((applying, operation, on) =>
+    editWithThread(applying, withKeptQuote(operation, on.row), on),
+  ),
   delete: onMessage((applying, operation, on) => {
     const alarm = new AlarmRows(applying).ofMessage(on.channel.no, seqOf(on.row.key))
     admitAlarmDeletion(applying.directory, alarm, on.person)

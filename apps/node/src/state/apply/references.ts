@@ -2,6 +2,8 @@
  * The one place that ends or rewrites the copies of a message or a name (../references/DESIGN.md). Each change is an `edit` or
  * `delete` entry, which clients, edge nodes, webhooks and the search index follow like any other.
  */
+import { isDeepStrictEqual } from 'node:util'
+import type { ForwardedQuote } from '@holdfast/api/contract/forwarding'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { inEnglish, joinTexts, type NodeText } from '@holdfast/api/contract/node-text'
 import { rewriteId } from '@holdfast/api/contract/protocol'
@@ -13,12 +15,14 @@ import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import { nodeTextData } from '../node-text-data.ts'
 import type { Operation } from '../operations/codec.ts'
 import { CurrentCopy, contentOf, correctedQuote, deletedQuote } from '../references/current-copy.ts'
+import { bodyWith, currentForward, dataWith, filesOf } from '../references/forward-quote.ts'
 import { expiredOrphans } from '../references/orphans.ts'
 import { replacePlainQuote } from '../references/plain-texts.ts'
 import { copiesOf, dropReferences, entriesNaming, storeReferences } from '../references/reference-rows.ts'
 import { fitted, quotesText } from '../references/text-parts.ts'
 import { cancelAlarmOf } from './alarms.ts'
 import { append } from './entries.ts'
+import { releaseFiles, releaseUnshown } from './file-release.ts'
 import { dropUndeliveredCopies } from './undelivered.ts'
 
 type EntryRow = Row<'message', 'key' | 'sender' | 'target' | 'body' | 'files' | 'data'>
@@ -134,6 +138,10 @@ function refresh(applying: Applying, key: number, change?: TextChange): void {
   const row = applying.get<EntryRow>(entrySql, key)
   if (row === undefined || row.body === '') return
   const data = dataOf(row)
+  if (data.forwarded !== undefined) {
+    refreshForward(applying, row, data, data.forwarded)
+    return
+  }
   const channelId = applying.directory.channelsByNo.get(channelNoOf(key))?.id ?? ''
   const copy = new CurrentCopy(applying, { channelId, body: row.body, data })
   const rings = isRinging(applying, key, copy)
@@ -152,6 +160,20 @@ function refresh(applying: Applying, key: number, change?: TextChange): void {
     // A shortened quote cannot be found.
     else if (body.endsWith('…') && !rings) revise(applying, key, { body: '', data: null })
   }
+}
+
+function refreshForward(applying: Applying, row: EntryRow, data: MessageData, quote: ForwardedQuote): void {
+  const stored = { quote, files: filesOf(row), format: data.format }
+  const current = currentForward(applying, stored, row)
+  const body = bodyWith(row.body, current.quote)
+  if (body === row.body && isDeepStrictEqual(current, stored)) return
+  if (current.files.length < stored.files.length) {
+    const files = current.files.length === 0 ? null : JSON.stringify(current.files)
+    applying.run('UPDATE message SET files = ? WHERE key = ?', files, row.key)
+    if (files === null) releaseFiles(applying, row.key, row.key + 1)
+    else releaseUnshown(applying, row.key, current.files)
+  }
+  revise(applying, row.key, { body, data: JSON.stringify(dataWith(data, current)) })
 }
 
 /** Replaces the text of an entry that has no ID and values. */

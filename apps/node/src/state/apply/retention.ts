@@ -7,7 +7,7 @@ import { retentionDaysOf } from '../facility-settings.ts'
 import { messageKey } from '../keys.ts'
 import { announceExpiry } from './alarm-expiry.ts'
 import { dropAlarms } from './alarms.ts'
-import { releaseFiles } from './files.ts'
+import { releaseFiles } from './file-release.ts'
 import { retentionRows, timeAtSql } from './messages.ts'
 import { followExpiry } from './references.ts'
 

@@ -24,7 +24,7 @@ import {
 
 export const deletedQuote = msg`This message was deleted.`
 export const correctedQuote = (text: string | NodeText): NodeText => msg`Corrected: ${text}`
-const withheldQuote = msg`This message was changed.`
+export const withheldQuote = msg`This message was changed.`
 const deletedFiles = msg`a deleted file`
 const dayMs = 86_400_000
 

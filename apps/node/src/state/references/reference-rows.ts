@@ -7,11 +7,13 @@ import { subjectsOf } from './text-parts.ts'
 
 /** @param json the entry's `data` */
 export function storeReferences(applying: Applying, key: number, json: string): void {
-  if (!/"(nodeText|escalates)":/.test(json)) return
-  const { nodeText, escalates }: MessageData = JSON.parse(json)
+  if (!/"(nodeText|escalates|forwarded)":/.test(json)) return
+  const { nodeText, escalates, forwarded }: MessageData = JSON.parse(json)
   for (const subject of [
     ...(nodeText ? subjectsOf(nodeText) : []),
     ...(escalates ? [alarmId(escalates)] : []),
+    ...(forwarded ? [forwarded.from] : []),
+    ...(forwarded?.id ? [alarmId({ from: forwarded.from, id: forwarded.id })] : []),
   ])
     applying.run('INSERT OR IGNORE INTO reference (key, subject) VALUES (?, ?)', key, subject)
 }

@@ -1,5 +1,6 @@
 import { isTimeCritical } from '@holdfast/api/client/text-first'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { ForwardRef } from '@holdfast/api/contract/forwarding'
 import { limits } from '@holdfast/api/contract/limits'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { MessagePost } from '@holdfast/api/contract/messages'
@@ -14,6 +15,7 @@ import {
   ruleOf,
 } from '@holdfast/api/contract/operations'
 import type { ConversationAction } from '@holdfast/api/contract/permissions/messages'
+import { prepared } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import type { Log, Settle } from '../../../log/log.ts'
 import { background } from '../../../platform/background.ts'
@@ -54,8 +56,10 @@ import {
   targetSql,
   withRemainingTarget,
 } from '../../../state/operations/target.ts'
+import type { MessageSource } from '../../../state/references/forward-quote.ts'
 import { type Budgets, bytesPerFrame } from '../budgets/budgets.ts'
 import type { ChannelViews } from '../channels/channel-views.ts'
+import { preparedForward } from './forwards.ts'
 import { type DutyContext, type Target, withMessageData, withValidThreadOnly } from './message-data.ts'
 import type { ReceiptCollector } from './receipt-collector.ts'
 import { storeWithFiles } from './store-with-files.ts'
@@ -95,6 +99,7 @@ export interface OutgoingMessage extends Pick<MessagePost, 'ack' | 'alarmKey' | 
   /** Ids of uploaded files that it carries. */
   files?: readonly string[] | undefined
   format?: 'markdown' | undefined
+  forward?: ForwardRef | undefined
   /** The queued message that it answers. */
   queued?: QueuedTarget | undefined
   /** When it was queued at an edge node. */
@@ -152,6 +157,7 @@ export interface ConversationsOptions {
 export class Conversations {
   private readonly options: ConversationsOptions
   private readonly alarms: AlarmRows
+  private readonly messages: MessageSource
   private readonly sent: Database.Statement
   private readonly target: Database.Statement<[number], TargetRow>
 
@@ -161,6 +167,10 @@ export class Conversations {
       'SELECT key, at FROM message WHERE sender = ? AND clientId = ? AND kind = ?',
     )
     this.alarms = AlarmRows.of(options.db)
+    this.messages = {
+      directory: options.directory,
+      get: <T>(sql: string, ...args: unknown[]) => prepared(options.db, sql).get(...args) as T | undefined,
+    }
     this.target = options.db.prepare(targetSql)
   }
 
@@ -182,7 +192,8 @@ export class Conversations {
     else {
       const channelNo = this.options.directory.channels.get(frame.channel)?.no ?? 0
       const operation = { ...operationOf(frame, channelNo, by.personNo), ...facts, edge: by.edge }
-      if (this.isAdmitted(by, operation, settled)) this.propose(by, operation, settled)
+      const admitted = this.admitted(by, operation, settled)
+      if (admitted !== null) this.propose(by, admitted, settled)
     }
   }
 
@@ -206,10 +217,11 @@ export class Conversations {
       writtenAt,
       edge: by.edge,
     }
-    if (!this.isAdmitted(by, operation, settled)) return
+    const admitted = this.admitted(by, operation, settled)
+    if (admitted === null) return
     const startedAt = clock.monotonic()
     const propose = (done: Settled) =>
-      this.propose(by, operation, (error, stored, at) => {
+      this.propose(by, admitted, (error, stored, at) => {
         if (error === null && !by.closed && !stored.pending) {
           metrics.messageStored(clock.monotonic() - startedAt)
           this.readOwn(by, operation.channelNo, stored.seq)
@@ -221,21 +233,21 @@ export class Conversations {
   }
 
   /**
-   * False: the operation was stored while it was still allowed, and is settled as a duplicate. A client that sends again after a
+   * The operation to propose. Null: it was stored while it was still allowed, and is settled as a duplicate. A client that sends again after a
    * lost connection must learn that its message is safe.
    * @throws HoldfastError
    */
-  private isAdmitted(by: Participant, operation: Operation, settled: Settled): boolean {
+  private admitted(by: Participant, operation: Operation, settled: Settled): Operation | null {
     try {
       this.check(operation, by)
-      return true
+      return preparedForward(this.messages, operation)
     } catch (refusal) {
       const { channelNo, personNo, clientId, name } = operation
       const channelId = this.options.directory.channelsByNo.get(channelNo)?.id ?? ''
       const sent = this.sentBefore(channelId, personNo, clientId, name)
       if (sent === null) throw refusal
       settled(null, { seq: sent.seq, duplicate: true }, sent.at)
-      return false
+      return null
     }
   }
 

@@ -1,3 +1,4 @@
+import { forwardBody } from '@holdfast/api/contract/forwarding'
 import { expect, test } from 'vitest'
 import { type NtfyEvent, visibleAfter } from '../../../../../test/pager-client.ts'
 import { TestMachine } from '../../../../state/machine-fixture.ts'
@@ -221,6 +222,19 @@ test.each(['urgent', 'normal'] as const)('each of 900 all-clears is listed or co
     .join('\n')
   expect(text).toContain('Open Holdfast for the first 400.')
   expect(text.match(/plc .*/g)).toEqual(modules(500, 400))
+})
+
+test('only a forward names its author in the title', () => {
+  using machine = new TestMachine().setUp()
+  const items = new Items(machine.machine.directory, { dueAt: () => 0 })
+  const forwarded = { from: 'q', author: 'Ana', at: 0, text: 'hot' }
+  const body = forwardBody({ ...forwarded, comment: 'FYI' })
+  const itemOf = (data = {}) => items.of(pageOf({ ...page(1, 'normal').entry, body, data }), english)
+  expect(itemOf({ forwarded })).toMatchObject({
+    title: `${itemOf().title}, forwarded from Ana`,
+    message: 'FYI\n\n> hot',
+  })
+  expect(itemOf().message).toBe(body)
 })
 
 test('in the backlog, subjects take turns and unseen alarms precede reminders', () => {

@@ -7,6 +7,7 @@ import { deadlineValue } from '@holdfast/api/contract/duration'
 import type { DutyNoticeKind } from '@holdfast/api/contract/duty-notices'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import { voiceNoteSeconds } from '@holdfast/api/contract/file-types'
+import { withoutHeading } from '@holdfast/api/contract/forwarding'
 import { type Priority, priorities } from '@holdfast/api/contract/names'
 import { msg, personValue } from '@holdfast/api/contract/node-text'
 import { type Alarm, isReopened, queuedPositions, revisionOf } from '../../../../state/alarms/alarm.ts'
@@ -220,11 +221,15 @@ export class Items {
       : entry.priority === 'urgent'
         ? say(msg`Urgent message`)
         : say(msg`New message`)
-    const source = this.#source(entry, say)
+    const quote = entry.data?.forwarded
+    const sender = this.#source(entry, say)
+    // No message can write into the title.
+    const source = quote ? say(msg`${sender}, forwarded from ${quote.author}`) : sender
+    const body = withoutHeading(entry.body, quote)
     const heading = !this.#hasText() ? kind : isAlarm ? say(msg`Alarm from ${source}`) : source
     const title = duty === undefined ? heading : dutyTitles[duty](say)
     const text =
-      this.translate(messagePlainText(entry).trim(), entry, say) ||
+      this.translate(messagePlainText({ ...entry, body }).trim(), entry, say) ||
       entry.files?.map(({ name }) => name).join(', ')
     return {
       title:

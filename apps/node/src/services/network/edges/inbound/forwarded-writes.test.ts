@@ -101,10 +101,13 @@ test('an edge node is not believed: no other command, no other channel, and noth
     'bad-request',
   )
   expect(await say([0, 2, 2, 'elsewhere', 'text', 0, null])).toBe('not-member')
+  const forward = { channel: idOf('c', 2), seq: 1 }
+  const copy = operationOf({ t: 'send', channel: idOf('c', 1), id: 'copy', body: 'text', forward }, 1, 2)
+  expect(await say(JSON.parse(operationText(copy)))).toBe('not-member')
   expect(await say([0, 1, 2, 'huge', 'x'.repeat(1_000_000), 0, null])).toBe('bad-request')
   for (const session of [undefined, null, 'invented', idOf('s', 1)])
     expect(await say([0, 1, 1, 'forged', 'text', 0, null], session)).toBe('unauthenticated')
-  expect(undelivered).toEqual(['elsewhere'])
+  expect(undelivered).toEqual(['elsewhere', 'copy'])
 })
 
 test("a program's refused message keeps its ID and values, so that an erasure finds the names", async () => {

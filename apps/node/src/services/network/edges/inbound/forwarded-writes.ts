@@ -278,6 +278,12 @@ export class ForwardedWrites {
     // A site's own texts are posted in the name of a program.
     const nodeText = operation.name === 'send' && person.can ? operation.data?.nodeText : undefined
     const frame = { ...frameOf(operation, channel.id), ...(nodeText !== undefined && { nodeText }) }
+    // Otherwise a stolen edge node could have any message of its users copied into a channel that it reads.
+    if (frame.t === 'send' && frame.forward && !has(directory.channels.get(frame.forward.channel)?.no ?? 0))
+      throw new HoldfastError(
+        'not-member',
+        'This edge node does not serve the channel of the forwarded message.',
+      )
     const refusal = refusalOf(`frame.${frame.t}`, {
       role: person.role,
       ...(person.can && { can: person.can }),
