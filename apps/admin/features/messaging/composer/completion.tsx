@@ -19,7 +19,7 @@ import { useDirectory } from '../../../live/people/use-directory.ts'
 import { useLive } from '../../../live/use-messaging.tsx'
 import css from '../mentions/mentions.module.css'
 import { type Audience, type Candidate, candidatesFor, type Unreached, unreachedBy } from './candidates.ts'
-import { applyEdit, mentionAt } from './editing.ts'
+import { applyEdit, completionEdit, mentionAt } from './editing.ts'
 import { shortcutAt } from './shortcuts.ts'
 import { type Suggestion, useShortcuts } from './use-shortcuts.tsx'
 
@@ -118,8 +118,7 @@ export function Completion({
 
   const accept = (suggestion: Suggestion) => {
     if (inputRef.current === null || typed === null) return
-    const end = text[typed.end] === ' ' ? typed.end + 1 : typed.end
-    applyEdit(inputRef.current, { start: typed.start, end, text: `${suggestion.text} ` })
+    applyEdit(inputRef.current, completionEdit(text, typed, suggestion.text))
   }
 
   // A listener on the field runs before React's handlers, so Enter does not also send.

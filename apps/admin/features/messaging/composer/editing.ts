@@ -28,18 +28,31 @@ export function toggleMarker(value: string, selection: Range, marker: string): E
   return { start, end, text: marker + inner + marker, selection: around(start + length) }
 }
 
-const nameCharacters = '[\\p{L}\\p{M}\\p{N}._-]'
-const typedName = new RegExp(`^[@＠](${nameCharacters}*)$`, 'u')
-/** Chinese, Japanese, Korean or Thai text after the caret is the rest of the sentence. */
-const restOfName = new RegExp(`^(?:(?!${unspaced})${nameCharacters})*`, 'u')
+const typedName = /^[@＠]([\p{L}\p{M}\p{N}._-]*)$/u
+/** Chinese, Japanese, Korean or Thai text is the rest of the sentence, and so is a full stop. */
+const continuesWord = new RegExp(`^[._-]*(?!${unspaced})[\\p{L}\\p{M}\\p{N}]`, 'u')
 
-/** The mention that is being typed at the caret; null: none, or the caret is in code. */
+/** The mention that is being typed, up to the caret; null: none, or the caret is in code. */
 export function mentionAt(value: string, caret: number): (Range & { query: string }) | null {
   const start = value.slice(0, caret).replaceAll('＠', '@').lastIndexOf('@')
   const query = start < 0 ? undefined : typedName.exec(value.slice(start, caret))?.[1]
   if (query === undefined || !beginsMention(value, start)) return null
   if (value.slice(0, start).split('`').length % 2 === 0) return null
-  return { start, end: caret + (restOfName.exec(value.slice(caret))?.[0].length ?? 0), query }
+  return { start, end: caret, query }
+}
+
+/**
+ * Replaces what was typed with the chosen mention, channel or emoji, and a space. The word after the caret is replaced too only if it is
+ * the rest of that choice, so no word is lost.
+ */
+export function completionEdit(value: string, { start, end: caret }: Range, choice: string): Edit {
+  const whole = start + choice.length
+  const isWritten =
+    value.slice(start + 1, whole).toLowerCase() === choice.slice(1).toLowerCase() &&
+    whole > caret &&
+    !continuesWord.test(value.slice(whole))
+  const end = isWritten ? whole : caret
+  return { start, end: value[end] === ' ' ? end + 1 : end, text: `${choice} ` }
 }
 
 export function applyEdit(field: HTMLTextAreaElement, { start, end, text, selection }: Edit): void {

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { candidatesFor, unreachedBy } from './candidates.ts'
-import { mentionAt, toggleMarker } from './editing.ts'
+import { completionEdit, mentionAt, toggleMarker } from './editing.ts'
+import { shortcutAt } from './shortcuts.ts'
 
 /** `[` and `]` mark the selection. */
 function toggled(marked: string): string {
@@ -21,8 +22,8 @@ test.each([
   expect(toggled(before)).toBe(after)
 })
 
-test('completion begins at an @ outside words and code, and replaces the whole name', () => {
-  expect(mentionAt('hi @bob x', 5)).toEqual({ start: 3, end: 7, query: 'b' })
+test('completion begins at an @ outside words and code', () => {
+  expect(mentionAt('hi @bob x', 5)).toEqual({ start: 3, end: 5, query: 'b' })
   for (const text of ['a@b', '`@b', '@b ', 'b']) expect(mentionAt(text, text.length)).toBeNull()
 })
 
@@ -52,6 +53,22 @@ test('the sender learns who is not in the channel', () => {
 test('completion works beside Chinese or Japanese text, and leaves the rest of the sentence', () => {
   expect(mentionAt('请＠b看一下', 3)).toEqual({ start: 1, end: 3, query: 'b' })
   expect(mentionAt('@cy/@b', 6)).toEqual({ start: 4, end: 6, query: 'b' })
+})
+
+test.each([
+  ['@reb|Never open valve 7', '@rebecca', '@rebecca Never open valve 7'],
+  ['@reb|5 mg every hour', '@rebecca', '@rebecca 5 mg every hour'],
+  ['@|P-101 is locked out', '@rebecca', '@rebecca P-101 is locked out'],
+  ['@Reb|ecca is here', '@rebecca', '@rebecca is here'],
+  ['@an|n-2 is open', '@ann', '@ann n-2 is open'],
+  ['＠b|en看一下', '@ben', '@ben 看一下'],
+  ['#op|-5 °C', '#ops', '#ops -5 °C'],
+  [':fir| Never', '🔥', '🔥 Never'],
+])('a completion loses no word: %s', (marked, choice, expected) => {
+  const [value, caret] = [marked.replace('|', ''), marked.indexOf('|')]
+  const typed = mentionAt(value, caret) ?? shortcutAt(value, caret)
+  const edit = typed && completionEdit(value, typed, choice)
+  expect(edit && value.slice(0, edit.start) + edit.text + value.slice(edit.end)).toBe(expected)
 })
 
 test('@all and @here are suggested for the channel, unless the name is taken', () => {
