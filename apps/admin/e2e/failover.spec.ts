@@ -154,6 +154,11 @@ test('a chat continues at another node, returns, and warns when no node is left'
   const issued = nextResult(admin, 'auth.failover')
   await admin.goto(`${first.url}/nodes?view=availability`)
   await issued
+  const overview = await ownerContext.newPage()
+  const overviewIssued = nextResult(overview, 'auth.failover')
+  await overview.goto(first.url)
+  await overviewIssued
+  await expect(overview.getByText(/^server-room-1 · version/)).toBeVisible(slow)
 
   await test.step('a killed node, and a reload while it is down', async () => {
     first.signal('SIGKILL')
@@ -172,6 +177,21 @@ test('a chat continues at another node, returns, and warns when no node is left'
     await tab.waitForURL((url) => url.port === String(port()))
     await tab.close()
     await expect(box).toBeVisible()
+  })
+
+  await test.step('regression: the Overview stays live at another node, and reports the killed one', async () => {
+    await expect(overview.getByText(/^server-room-[23] · version/)).toBeVisible(slow)
+    await expect(overview.getByRole('region', { name: 'Nodes', exact: true })).toContainText(
+      '2 of 3 online',
+      slow,
+    )
+    await expect(overview.getByText('Live', { exact: true })).toBeVisible(slow)
+    // Longer than a result takes to become stale, and than the interval at which the status is loaded.
+    const stale = overview
+      .getByRole('heading', { name: 'No response from the node' })
+      .waitFor({ timeout: 12_000 })
+    await expect(stale).rejects.toThrow('Timeout')
+    await overview.close()
   })
 
   const [used, last] = port() === second.port ? [second, third] : [third, second]

@@ -4,15 +4,7 @@ import { withinBudget } from '@holdfast/api/client/patience'
 import type { Caller } from '@holdfast/api/contract/calls'
 import type { AppRouter } from '@holdfast/api/router'
 import { MutationCache, QueryCache, QueryClient } from '@tanstack/react-query'
-import {
-  createTRPCClient,
-  createTRPCUntypedClient,
-  createWSClient,
-  httpLink,
-  splitLink,
-  TRPCClientError,
-  wsLink,
-} from '@trpc/client'
+import { createTRPCClient, createTRPCUntypedClient, httpLink, TRPCClientError } from '@trpc/client'
 import { createTRPCOptionsProxy } from '@trpc/tanstack-react-query'
 import { signingKey } from './auth/call-proof.ts'
 import { proofLink } from './auth/proof-link.ts'
@@ -22,7 +14,6 @@ import { followQueryCache, isKeptCurrent } from './connection/live-cache.ts'
 import { liveLink } from './connection/live-link.ts'
 import { markReachable, markUnreachable, onRecovery } from './connection/reachability.ts'
 import { noteReadOnly } from './connection/read-only.ts'
-import { resubscribeLink } from './connection/resubscribe-link.ts'
 import { failureOf, signedOutCodes } from './errors.ts'
 import { fetchAtNode, loadFailover } from './failover/current-node.ts'
 
@@ -36,11 +27,6 @@ const provenPrefixes = ['messages', 'files', 'alarms', 'silences', 'profiles'].m
 const queryRetries = 2
 /** What was loaded counts as fresh so long: moving between pages does not load it twice. */
 const freshMs = 5_000
-/** A silent subscription is noticed within the sum of these two. */
-const pingIntervalMs = 5_000
-const pongTimeoutMs = 3_000
-const reconnectMinMs = 500
-const reconnectMaxMs = 5_000
 /** The longest wait for the node to confirm a session after a refusal. */
 const renewalCheckMs = 5_000
 
@@ -132,18 +118,6 @@ followQueryCache(queryClient.getQueryCache(), liveQueries)
 // After the other listeners, one of which reconnects.
 onRecovery(() => queueMicrotask(() => void queryClient.invalidateQueries()))
 
-/** The one socket for subscriptions: opened by the first, closed after the last. The session cookie speaks for it. */
-const socket = createWSClient({
-  url: () => `${window.location.protocol === 'https:' ? 'wss' : 'ws'}://${window.location.host}${endpoint}`,
-  lazy: { enabled: true, closeMs: 2_000 },
-  keepAlive: { enabled: true, intervalMs: pingIntervalMs, pongTimeoutMs },
-  // A lost socket means a cut line or an ended session; asking who is signed in tells which. Every attempt to connect ends here,
-  // and must not begin the question again, or it is never known to have gone unanswered.
-  onClose: () => void queryClient.invalidateQueries(trpc.auth.me.pathFilter(), { cancelRefetch: false }),
-  retryDelayMs: (attempt) =>
-    Math.min(reconnectMaxMs, reconnectMinMs * 2 ** attempt) * (0.5 + Math.random() / 2),
-})
-
 async function fetchFromNode(input: string, init: RequestInit): Promise<Response> {
   const url = new URL(input, window.location.href)
   const answer = await withinBudget(async () => {
@@ -159,14 +133,7 @@ async function fetchFromNode(input: string, init: RequestInit): Promise<Response
 
 /** Calls without React: `api.auth.logout.mutate()`. */
 export const api = createTRPCClient<AppRouter>({
-  links: [
-    proofLink(),
-    splitLink({
-      condition: (operation) => operation.type === 'subscription',
-      true: [resubscribeLink(), wsLink({ client: socket })],
-      false: [liveLink(liveQueries), overHttp],
-    }),
-  ],
+  links: [proofLink(), liveLink(liveQueries), overHttp],
 })
 
 /** Options for TanStack Query: `useQuery(trpc.people.list.queryOptions({ text }))`. */

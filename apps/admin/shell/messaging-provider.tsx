@@ -33,7 +33,6 @@ import { MessagingContext, useLiveOr } from '../live/use-messaging.tsx'
 import { useAllowed, useSession } from '../session/use-session.ts'
 import { connectWaitMs, createPageClient } from './page-client.ts'
 import { QueryConnection } from './query-connection.tsx'
-import { useAttendance } from './use-attendance.ts'
 import { type Dialled, useChatFailover } from './use-chat-failover.ts'
 
 /** A member behind a load balancer lists no other nodes. */
@@ -163,10 +162,6 @@ function Connection({
     }
   }, [key, personId, stored, uploads, failover, onChange, onAdmitted])
   useEffect(() => messaging?.setPresence(isAway ? 'away' : 'online'), [messaging, isAway])
-  useAttendance(
-    useLiveOr(false, (state) => state.link.state === 'stopped'),
-    isAway,
-  )
   const isLive = useLiveOr(false, (state) => state.link.state === 'live')
   useServiceWorker(isLive)
   useEffect(() => (isLive ? setAlarmSession(sessionId) : undefined), [isLive, sessionId])

@@ -3,7 +3,6 @@ import { useEffect, useState } from 'react'
 import { useIsAway } from '../components/hooks/use-is-away.ts'
 import { useApprovedKey } from '../features/devices/browser/use-browser-device.ts'
 import { createPageClient } from './page-client.ts'
-import { useAttendance } from './use-attendance.ts'
 import { type Dialled, useChatFailover } from './use-chat-failover.ts'
 
 /** The connection of a role that does not chat, which carries only its queries. */
@@ -11,7 +10,6 @@ export function QueryConnection({ onAdmitted }: { onAdmitted: () => void }) {
   const key = useApprovedKey()
   const isAway = useIsAway()
   const [dialled, setDialled] = useState<Dialled | null>(null)
-  const [isRefused, setIsRefused] = useState(false)
   const failover = useChatFailover(dialled)
   useEffect(() => {
     if (key === undefined) return
@@ -21,16 +19,13 @@ export function QueryConnection({ onAdmitted }: { onAdmitted: () => void }) {
       onAdmitted,
       queriesOnly: true,
     })
-    const off = client.on('state', ({ state }) => setIsRefused(state === 'stopped'))
     client.start()
     setDialled({ client, nodes })
     return () => {
-      off()
       end()
       client.close()
     }
   }, [key, failover, onAdmitted])
   useEffect(() => dialled?.client.setPresence(isAway ? 'away' : 'online'), [dialled, isAway])
-  useAttendance(isRefused, isAway)
   return null
 }

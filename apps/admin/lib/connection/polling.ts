@@ -2,6 +2,9 @@ import { liveQueries } from '../api.ts'
 
 type Interval = number | false
 
+/** Well below the time after which a measurement counts as stale. */
+const unfollowedMs = 2_000
+
 /**
  * Query options for a measurement, such as a chart, a log or a node's health: nothing reports its changes, so a visible page asks again.
  * The node keeps all other queries current (apps/node/src/gateway/live).
@@ -11,6 +14,11 @@ export const polling = <Data = unknown>(intervalMs: Interval | ((data: Data | un
   refetchInterval: ({ state }: { state: { data: NoInfer<Data> | undefined } }) =>
     typeof intervalMs === 'function' ? intervalMs(state.data) : intervalMs,
   refetchOnWindowFocus: intervalMs !== false,
+})
+
+/** For a live measurement, which the page must ask for itself while no node keeps it current. */
+export const pollingUnlessFollowed = (path: string) => ({
+  refetchInterval: () => !liveQueries.follows(path, undefined) && unfollowedMs,
 })
 
 /** For a query that the page also needs while it has no connection. */

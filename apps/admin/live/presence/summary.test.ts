@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { countPresence, mergePresence, type PresentPerson, selectPresence } from './summary.ts'
+import { countPresence, type PresentPerson, selectPresence } from './summary.ts'
 
 const person = (name: string, state: PresentPerson['state'], site = ''): PresentPerson => ({
   person: name,
@@ -22,13 +22,6 @@ test('puts who is here first and finds by name, device and site', () => {
   expect(names(selectPresence(people, 'all', ' NORTH '))).toEqual(['ben'])
   expect(names(selectPresence(people, 'all', 'radio'))).toEqual(['ben'])
   expect(names(selectPresence(people, 'online', 'ana'))).toEqual([])
-})
-
-test('later batches change only those they name', () => {
-  const first = mergePresence(new Map(), people)
-  const second = mergePresence(first, [person('ana', 'online')])
-  expect([...second.values()].map((one) => one.state)).toEqual(['online', 'online', 'away'])
-  expect(mergePresence(second, [])).toBe(second)
 })
 
 test('an offline person is found by their last site', () => {

@@ -19,17 +19,6 @@ export function countPresence(people: readonly PresenceState[]): PresenceCounts 
   return counts
 }
 
-/** Takes a batch of changes from the live subscription: the first batch is everybody, later ones only what changed. */
-export function mergePresence(
-  known: ReadonlyMap<string, PresenceState>,
-  batch: readonly PresenceState[],
-): ReadonlyMap<string, PresenceState> {
-  if (batch.length === 0) return known
-  const next = new Map(known)
-  for (const state of batch) next.set(state.person, state)
-  return next
-}
-
 const order = { online: 0, away: 1, offline: 2 } as const
 
 const byName = new Intl.Collator()

@@ -56,7 +56,6 @@ export interface Seen {
   logouts: number
   credentials: Credentials[]
   clients: { socket: WebSocket; meta: ClientMeta }[]
-  subscriptions: number
 }
 
 function fakeServices(seen: Seen): Services {
@@ -85,15 +84,7 @@ function fakeServices(seen: Seen): Services {
         seen.logouts++
       },
     },
-    presence: {
-      list: () => [],
-      async *live(signal: AbortSignal) {
-        seen.subscriptions++
-        yield []
-        await new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve()))
-        seen.subscriptions--
-      },
-    },
+    presence: { list: () => [] },
   }
   // The routers call these few only in these tests; any other would throw.
   return some as unknown as Services
@@ -133,7 +124,7 @@ const noFile = (): never => {
 
 export async function startHttp(overrides: Partial<HttpDependencies> = {}): Promise<TestServer> {
   const tls = overrides.tls ?? { ...(await sharedTls) }
-  const seen: Seen = { logins: 0, logouts: 0, credentials: [], clients: [], subscriptions: 0 }
+  const seen: Seen = { logins: 0, logouts: 0, credentials: [], clients: [] }
   const sessions = new Map([[testToken, testCaller()]])
   const http = new HttpServer({
     tls,

@@ -137,9 +137,9 @@ export class Web implements Part {
     await this.#server?.[Symbol.asyncDispose]()
   }
 
-  /** Ends all subscriptions; the pages find out why at their next call. */
+  /** Ends the pagers' streams, so that they connect to another node. */
   drain(): void {
-    this.#server?.closeSockets()
+    this.#server?.endPagerStreams()
   }
 
   /** Answers over a connection within the line of an edge node. */
@@ -178,7 +178,7 @@ export class Web implements Part {
     }
   }
 
-  /** Subscriptions and downloads that are not to go on as they are end here; the others are not touched. */
+  /** Uploads and downloads that are not to go on as they are end here; the others are not touched. */
   #revalidate(isAffected: IsAffected = everyone): void {
     this.#server?.closeSessions((caller) => isAffected(caller) && this.#o.sessions.judge(caller) !== null)
   }

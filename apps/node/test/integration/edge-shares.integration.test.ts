@@ -1,8 +1,6 @@
 /** One user at a site cannot exhaust its link. These tests count its bytes. */
 import { randomBytes } from 'node:crypto'
-import { once } from 'node:events'
 import { beforeAll, expect, test } from 'vitest'
-import { WebSocket } from 'ws'
 import { addEdge, bodiesAt, cutLink, limitLink } from '../edge-harness.ts'
 import { eventually, ownerName, testPassword } from '../harness.ts'
 import type { RawClient } from '../raw-client.ts'
@@ -140,31 +138,6 @@ test('regression: large answers, asked for 6 at a time as a browser does, do not
   for (let i = 0; i < 5; i++) await Promise.all(times(6, page))
   expect(await page()).toBe(429)
   await site.expectOthersGoOn('lineCalls')
-})
-
-test('regression: live data ends before the quota does, and is then refused', { tags: 'full' }, async () => {
-  const site = await siteWith({ isNew: true })
-  const { edge, mallory, call, channel } = site
-  const open = () =>
-    new WebSocket(`wss://127.0.0.1:${edge.node.port}/trpc`, {
-      ca: edge.node.ca,
-      origin: edge.node.url,
-      headers: { cookie: `__Host-holdfast=${mallory.token}` },
-    })
-  // With a larger cap, the core's limit on pings would end the socket first.
-  await site.bound(200)
-  await site.annas.say(channel, 'behind the bound')
-  const socket = open()
-  await once(socket, 'open')
-  const closed = once(socket, 'close')
-  for (let i = 0; i < 6000 && socket.readyState === socket.OPEN; i++) {
-    socket.ping(noise(120))
-    await Promise.race([once(socket, 'pong'), closed])
-  }
-  socket.terminate()
-  await site.expectOthersGoOn('lineCalls')
-  expect(await call('/trpc/messages.post', { channel, text: noise(10_000) })).toBe(200)
-  await expect(once(open(), 'open')).rejects.toThrow('429')
 })
 
 test('regression: signing in again and again does not use up the hour', { tags: 'full' }, async () => {

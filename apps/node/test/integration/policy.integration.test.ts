@@ -9,7 +9,6 @@ import { type ClientFrameType, clientFrames } from '@holdfast/api/contract/frame
 import { allowed, policy, type Role, roles } from '@holdfast/api/contract/policy'
 import { appRouter } from '@holdfast/api/router'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { WebSocket } from 'ws'
 import { appliancePaths } from '../../src/machine/paths.ts'
 import type { Person } from '../harness.ts'
 import type { Answer, HttpsCaller } from '../https-caller.ts'
@@ -26,13 +25,11 @@ beforeAll(async () => {
     people.set(role, role === 'owner' ? shared.node.owner : await shared.node.newPerson({ role, name: role }))
 })
 
-type Kind = 'query' | 'mutation' | 'subscription'
+type Kind = 'query' | 'mutation'
 const procedures = Object.entries(appRouter._def.procedures).map(([path, procedure]) => ({
   path,
   kind: (procedure as unknown as { _def: { type: Kind } })._def.type,
 }))
-const overHttp = procedures.filter(({ kind }) => kind !== 'subscription')
-const subscriptions = procedures.filter(({ kind }) => kind === 'subscription')
 /** Actions that are neither procedures nor frames, with a request for something that is not there. */
 const files = {
   'backups.download': { path: '/backups/some.hfbackup', method: 'GET' },
@@ -103,7 +100,7 @@ test('the policy table has a row for every procedure and frame, and no others', 
 })
 
 describe('procedures over HTTP', () => {
-  test.each(overHttp.filter(({ path }) => !isPublic(path)))(
+  test.each(procedures.filter(({ path }) => !isPublic(path)))(
     '$path refuses a missing session, an invented token and every role outside its row',
     async ({ path, kind }) => {
       const outcome = async (token?: string) => {
@@ -126,12 +123,6 @@ describe('procedures over HTTP', () => {
       expect([answer.status, refusal(answer)]).toEqual([400, 'bad-request'])
     }
   })
-
-  test.each(subscriptions)('$path is no HTTP call', async ({ path }) => {
-    const answer = await call(path, 'query', shared.node.owner.token)
-    expect(answer.status).toBeGreaterThanOrEqual(400)
-    expect(answer.status).toBeLessThan(500)
-  })
 })
 
 describe('files', () => {
@@ -146,42 +137,6 @@ describe('files', () => {
     const cookie = `__Host-holdfast=${people.get('owner')?.token}`
     expect(await get({ cookie, 'sec-fetch-site': 'same-origin' })).toBe(404)
     expect(await get({ cookie, 'sec-fetch-site': 'cross-site' })).toBe(401)
-  })
-})
-
-/** A connection for subscriptions. */
-const open = (token: string | null) => {
-  const headers = {
-    ...(token === null ? {} : { cookie: `__Host-holdfast=${token}` }),
-    origin: shared.node.url,
-  }
-  return new WebSocket(`wss://127.0.0.1:${shared.node.port}/trpc`, { ca: shared.node.ca, headers })
-}
-const upgradeStatus = (socket: WebSocket) =>
-  new Promise<number>((resolve) => {
-    socket.on('error', () => {})
-    socket.once('open', () => resolve(101))
-    socket.once('unexpected-response', (_, response) => resolve(response.statusCode ?? 0))
-  })
-
-describe('subscriptions over the WebSocket', () => {
-  test('without a session', async () => {
-    const socket = open(null)
-    expect(await upgradeStatus(socket)).toBe(401)
-    const other = open('A'.repeat(43))
-    expect(await upgradeStatus(other)).toBe(401)
-  })
-
-  const cases = subscriptions.flatMap(({ path }) => refusedRoles(path).map((role) => ({ path, role })))
-  test.each(cases)('$path as $role', async ({ path, role }) => {
-    const socket = open(people.get(role)?.token ?? '')
-    expect(await upgradeStatus(socket)).toBe(101)
-    socket.send(JSON.stringify({ id: 1, method: 'subscription', params: { path } }))
-    const answer = await new Promise<string>((resolve) =>
-      socket.on('message', (data) => resolve(String(data))),
-    )
-    socket.close()
-    expect(JSON.parse(answer)).toMatchObject({ id: 1, error: { data: { holdfast: 'forbidden' } } })
   })
 })
 
@@ -243,14 +198,13 @@ describe('a node that lets no client in', () => {
   })
   afterAll(() => rmSync(machineRoot, { recursive: true, force: true }))
 
-  test.each(overHttp)('refuses $path', async ({ path, kind }) => {
+  test.each(procedures)('refuses $path', async ({ path, kind }) => {
     const answer = await call(path, kind, shared.node.owner.token)
     expect([answer.status, refusal(answer)]).toEqual([503, 'no-quorum'])
   })
 
-  test('refuses subscriptions, and metrics to a session', async () => {
+  test('refuses metrics to a session', async () => {
     const { token } = shared.node.owner
-    expect(await upgradeStatus(open(token))).toBe(503)
     const metrics = { authorization: `Bearer ${token}` }
     expect((await http.call('/metrics', { headers: metrics })).status).toBe(401)
   })

@@ -4,10 +4,9 @@ import { login } from '@holdfast/api/client/login'
 import { createNodeFetch } from '@holdfast/api/client/node'
 import { limits } from '@holdfast/api/contract/limits'
 import { beforeAll, describe, expect, test } from 'vitest'
-import { WebSocket } from 'ws'
 import { runCommand } from '../command.ts'
 import { heldCall } from '../file-client.ts'
-import { eventually, ownerName, type Person, startNode, type TestNode, testPassword } from '../harness.ts'
+import { eventually, ownerName, startNode, type TestNode, testPassword } from '../harness.ts'
 import type { Closed, RawClient } from '../raw-client.ts'
 import { changeSettings, sharedFacility, sharedNode } from '../shared-facility.ts'
 
@@ -31,34 +30,13 @@ async function cutBy(clients: readonly RawClient[], act: () => Promise<unknown>)
   return await Promise.all(clients.map((client) => client.closed))
 }
 
-/** A browser's tab: a subscription over the WebSocket with the session cookie. */
-async function tab(
-  node: TestNode,
-  person: Person,
-  path = 'presence.live',
-): Promise<{ closed: Promise<number> }> {
-  const headers = { cookie: `__Host-holdfast=${person.token}`, origin: node.url }
-  const socket = new WebSocket(`wss://127.0.0.1:${node.port}/trpc`, { ca: node.ca, headers })
-  const closed = new Promise<number>((resolve) => socket.once('close', resolve))
-  await new Promise((resolve, reject) => {
-    socket.once('error', reject)
-    socket.once('open', () =>
-      socket.send(JSON.stringify({ id: 1, method: 'subscription', params: { path } })),
-    )
-    socket.on('message', resolve)
-  })
-  return { closed }
-}
-
 describe('what ends sessions cuts live connections at once', () => {
   test('suspending a person', async () => {
     const { node } = shared
     const anna = await node.newPerson()
     const clients = [await node.connect(anna), await node.connect(anna)]
-    const page = await tab(node, anna)
     const closed = await cutBy(clients, () => node.owner.api.people.suspend.mutate({ id: anna.id }))
     expect(closed.map(({ code }) => code)).toEqual([revoked, revoked])
-    expect(await page.closed).toBe(revoked)
     expect(clients[0]?.all('error').at(-1)).toMatchObject({ code: 'session-ended', fatal: true })
     await expect(anna.api.auth.me.query()).rejects.toEqual(refusedWith('session-ended'))
     await expect(node.login(anna.name)).rejects.toEqual(refusedWith('wrong-credentials'))
@@ -73,10 +51,10 @@ describe('what ends sessions cuts live connections at once', () => {
     const stateOfAnna = async () =>
       (await node.owner.api.presence.list.query()).find(({ person }) => person === anna.id)?.state
     expect(await stateOfAnna()).toBe('offline')
-    const page = await tab(node, anna, 'presence.here')
-    expect(await stateOfAnna()).toBe('online')
+    const page = await node.connect(anna)
+    await eventually('Anna online', async () => (await stateOfAnna()) === 'online')
     await node.owner.api.people.suspend.mutate({ id: anna.id })
-    expect(await page.closed).toBe(revoked)
+    expect((await page.closed).code).toBe(revoked)
     await eventually('Anna offline', async () => (await stateOfAnna()) === 'offline')
   })
 
@@ -333,9 +311,8 @@ test('regression: a lost device takes every session along that was shown on it, 
 test('regression: a changed role reaches an open page in the same commit', async () => {
   const { node } = shared
   const ben = await node.newPerson({ role: 'helpdesk' })
-  const page = await tab(node, ben)
-  await node.owner.api.people.setRole.mutate({ id: ben.id, role: 'member' })
-  await page.closed
+  const page = await node.connect(ben)
+  await cutBy([page], () => node.owner.api.people.setRole.mutate({ id: ben.id, role: 'member' }))
 })
 
 test('recovery codes are renewed with the password; those from before are void, and it is in the audit log', async () => {

@@ -104,8 +104,8 @@ export const rates = {
     burst: 200,
     perSecond: 0.056,
     isSameForServices: true,
-    unit: 'thousandths of an edge link’s hourly text quota, for messages that are not urgent, API calls and live data',
-    why: 'Limits one user to half of the text quota. Live data stops at half of this budget, so that an open page leaves capacity for messages.',
+    unit: 'thousandths of an edge link’s hourly text quota, for messages that are not urgent and for API calls',
+    why: 'Limits one user to half of the text quota. The edge node answers reads from its replica once half of this budget is used, so that an open page leaves capacity for messages.',
   },
 } as const satisfies Record<string, Rate>
 
@@ -163,12 +163,6 @@ export const shares = {
     atOnce: 64 * mb,
     unit: 'bytes counted by `receivedBytes`, and of unauthenticated calls',
     why: 'Stops many users together from exhausting memory.',
-  },
-  liveSockets: {
-    of: 'person',
-    atOnce: 16,
-    unit: 'open pages with live data',
-    why: 'The node serves 512; the last 32 are reserved for staff.',
   },
   openConnections: {
     of: 'address',

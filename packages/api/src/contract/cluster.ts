@@ -302,7 +302,6 @@ export interface RecoveryPlan extends HasTexts {
 
 export interface ClusterApi {
   status(): Promise<ClusterView>
-  live(signal: AbortSignal): AsyncIterable<ClusterView>
   /** Makes a single node the first member of a cluster; it restarts within seconds. */
   create(value: ClusterCreate, caller: Caller): Promise<{ address: string }>
   invite(

@@ -97,9 +97,14 @@ export const statusViewSchema = z.object({
 })
 export type StatusView = z.infer<typeof statusViewSchema>
 
+/** The part of a node's status that a page follows live. The name comes with the alerts, because a page can fail over to another node. */
+export interface CurrentStatus extends Pick<StatusView, 'nodeName' | 'alerts'> {
+  peopleOnline: number
+}
+
 export interface OverviewApi {
   status(): Promise<StatusView>
-  live(signal: AbortSignal): AsyncIterable<LiveSample & { alerts: Alert[] }>
+  current(): CurrentStatus
 }
 
 export type DiskEncryption = StatusView['diskEncryption']

@@ -16,10 +16,8 @@ import { open, procedure, router } from './trpc.ts'
 
 export const cluster = router({
   status: procedure.query(({ ctx }) => ctx.services.cluster.status()),
-  /** Once a second. */
-  live: procedure.subscription(({ ctx, signal }) =>
-    ctx.services.cluster.live(signal ?? new AbortController().signal),
-  ),
+  /** The same as a live query. Every page of staff holds `status`, and would otherwise get it once a second. */
+  current: procedure.query(({ ctx }) => ctx.services.cluster.status()),
   create: procedure
     .input(clusterCreate)
     .mutation(({ ctx, input }) => ctx.services.cluster.create(input, ctx.caller)),

@@ -6,15 +6,13 @@ import { publicProcedures } from '../contract/public-api.ts'
 import { appRouter } from './router.ts'
 
 interface Procedure {
-  _def: { type: 'query' | 'mutation' | 'subscription'; inputs: readonly z.ZodType[] }
+  _def: { type: 'query' | 'mutation'; inputs: readonly z.ZodType[] }
 }
 const procedures = Object.entries(appRouter._def.procedures as unknown as Record<string, Procedure>)
 
 /** Those that one request can call, by their path; what needs no session is for browsers and nodes. */
 export const procedureKinds: ReadonlyMap<string, 'query' | 'mutation'> = new Map(
-  procedures.flatMap(([path, { _def }]) =>
-    _def.type === 'subscription' || allowed(path, null) ? [] : [[path, _def.type]],
-  ),
+  procedures.flatMap(([path, { _def }]) => (allowed(path, null) ? [] : [[path, _def.type]])),
 )
 
 /** The public ones among them. */

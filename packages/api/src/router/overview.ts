@@ -2,7 +2,5 @@ import { procedure, router } from './trpc.ts'
 
 export const overview = router({
   status: procedure.query(({ ctx }) => ctx.services.overview.status()),
-  live: procedure.subscription(({ ctx, signal }) =>
-    ctx.services.overview.live(signal ?? new AbortController().signal),
-  ),
+  current: procedure.query(({ ctx }) => ctx.services.overview.current()),
 })

@@ -70,7 +70,7 @@ export function toHoldfastError(error: TRPCError, httpStatus: number): HoldfastE
 }
 
 const t = initTRPC.context<Context>().create({
-  // Subscriptions go over the WebSocket, which looks at its session again and again; a stream over HTTP would not.
+  // A stream over HTTP would outlive its session check. Pages follow changes with live queries.
   sse: { enabled: false },
   errorFormatter({ shape, error }) {
     const { code, message, text, retryAfterMs } = toHoldfastError(error, shape.data.httpStatus)

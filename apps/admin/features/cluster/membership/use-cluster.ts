@@ -2,48 +2,37 @@
 
 import type { ClusterView } from '@holdfast/api/contract/cluster'
 import { useQuery } from '@tanstack/react-query'
-import { useSubscription } from '@trpc/tanstack-react-query'
-import { useCallback, useState } from 'react'
-import { useNow } from '../../../components/hooks/use-now.ts'
-import { noteFailure, trpc } from '../../../lib/api.ts'
-import { nodeNow } from '../../../lib/clock.ts'
-import { polling } from '../../../lib/connection/polling.ts'
+import { type Freshness, useFreshness } from '../../../components/hooks/use-freshness.ts'
+import { trpc } from '../../../lib/api.ts'
+import { pollingUnlessFollowed } from '../../../lib/connection/polling.ts'
+import { failureOf } from '../../../lib/errors.ts'
 
-/** A node that lives tells once a second how the cluster is; after this the page says that it is stale. */
-const staleMs = 5_000
-/** Without the subscription, as at an edge node, the page polls. */
-const fallback = { everyMs: 5_000, staleMs: 15_000 }
-
-interface ClusterState {
+interface ClusterState extends Pick<Freshness, 'lastAt' | 'isStale'> {
   view: ClusterView | undefined
   error: unknown
   refetch: () => void
-  /** By the node's clock; null before the first news. */
-  lastAt: number | null
-  isStale: boolean
 }
 
-/** The cluster as the node sees it: asked for once, then kept fresh by what it sends every second. */
+/** The cluster as the page's node sees it. */
 export function useCluster(): ClusterState {
-  const now = useNow()
-  const [live, setLive] = useState<{ view: ClusterView; at: number } | null>(null)
-  const isLive = live !== null && now - live.at <= staleMs
-  const query = useQuery(trpc.cluster.status.queryOptions(undefined, polling(!isLive && fallback.everyMs)))
-  const take = useCallback((view: ClusterView) => setLive({ view, at: nodeNow() }), [])
-  useSubscription(trpc.cluster.live.subscriptionOptions(undefined, { onData: take, onError: noteFailure }))
-
-  const askedAt = query.data === undefined ? 0 : query.dataUpdatedAt + nodeNow() - Date.now()
-  // An answer after a change, or after the node came back, is newer than the last of the subscription.
-  const isAskedNewer = live === null || askedAt > live.at
-  const lastAt = live === null && query.data === undefined ? null : Math.max(live?.at ?? 0, askedAt)
+  const live = useQuery(
+    trpc.cluster.current.queryOptions(undefined, pollingUnlessFollowed('cluster.current')),
+  )
+  // During a rolling update, the page can reach a node that lacks the live query.
+  const lacksLive = live.isError && failureOf(live.error).code === 'not-found'
+  const polled = useQuery(
+    trpc.cluster.status.queryOptions(undefined, {
+      ...pollingUnlessFollowed('cluster.status'),
+      enabled: lacksLive,
+    }),
+  )
+  const query = lacksLive ? polled : live
+  const { lastAt, isStale } = useFreshness(query.dataUpdatedAt, query.isError)
   return {
-    view: isAskedNewer ? query.data : live.view,
-    error: isLive ? null : query.error,
+    view: query.data,
+    error: query.error,
     refetch: () => void query.refetch(),
     lastAt,
-    isStale:
-      lastAt !== null &&
-      !isLive &&
-      (query.isError || now - lastAt > (isAskedNewer ? fallback.staleMs : staleMs)),
+    isStale: lastAt !== null && (isStale || query.isError),
   }
 }

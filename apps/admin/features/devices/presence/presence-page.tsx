@@ -3,8 +3,10 @@
 import { plural, t } from '@lingui/core/macro'
 import { PageSection, ToggleGroup, ToggleGroupItem } from '@patternfly/react-core'
 import { UserCheckIcon } from '@patternfly/react-icons/dist/esm/icons/user-check-icon'
+import { useQuery } from '@tanstack/react-query'
 import { type ReactNode, useMemo, useState } from 'react'
 import { Ellipsis } from '../../../components/ellipsis.tsx'
+import { useFreshness } from '../../../components/hooks/use-freshness.ts'
 import { Link } from '../../../components/link.tsx'
 import { PageHeader } from '../../../components/page/page-header.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
@@ -13,6 +15,8 @@ import { type Column, DataTable } from '../../../components/tables/data-table.ts
 import { type CsvColumns, csvTime, ExportButton } from '../../../components/tables/export-button.tsx'
 import { usePaging } from '../../../components/tables/table-pagination.tsx'
 import { TableToolbar } from '../../../components/tables/table-toolbar.tsx'
+import { trpc } from '../../../lib/api.ts'
+import { pollingUnlessFollowed } from '../../../lib/connection/polling.ts'
 import { formatNumber } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
 import { useDirectory } from '../../../live/people/use-directory.ts'
@@ -23,7 +27,6 @@ import {
   selectPresence,
   sitesOf,
 } from '../../../live/presence/summary.ts'
-import { useLivePresence } from '../../../live/presence/use-live-presence.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { PresenceDevices } from './presence-devices.tsx'
 
@@ -34,8 +37,10 @@ const filters: { filter: PresenceFilter; word: string }[] = [
   { filter: 'offline', word: t`Offline` },
 ]
 
-function LiveMark({ status, isLoaded }: { status: string; isLoaded: boolean }) {
-  if (status === 'pending') return <StatusLabel status="live" />
+function LiveMark({ updatedAt }: { updatedAt: number }) {
+  const { isStale, isResuming } = useFreshness(updatedAt)
+  const isLoaded = updatedAt > 0
+  if (!isStale && !isResuming) return <StatusLabel status="live" />
   return <StatusLabel status="stale">{isLoaded ? t`Not live, reconnecting` : t`Connecting`}</StatusLabel>
 }
 
@@ -99,24 +104,25 @@ export function PresencePage({ duty }: { duty: ReactNode }) {
   const directory = useDirectory()
   const { error } = directory
   const names = directory.isLoaded ? directory.people : undefined
-  const live = useLivePresence()
+  const live = useQuery(trpc.presence.list.queryOptions(undefined, pollingUnlessFollowed('presence.list')))
   const [filter, setFilter] = useState<PresenceFilter>('all')
   const [text, setText] = useState('')
   const paging = usePaging()
   const [showsPrograms, setShowsPrograms] = useState(false)
 
   const accounts = useMemo(() => {
-    if (live.people === null || names === undefined) return undefined
+    if (live.data === undefined || names === undefined) return undefined
+    const states = new Map(live.data.map((state) => [state.person, state]))
     const people: PresentPerson[] = []
     const programs: PresentPerson[] = []
     for (const person of names) {
-      const state = live.people.get(person.id)
+      const state = states.get(person.id)
       if (state === undefined) continue
       const list = person.kind === 'person' ? people : programs
       list.push({ ...state, name: person.name, displayName: person.displayName })
     }
     return { people, programs }
-  }, [live.people, names])
+  }, [live.data, names])
   const listed = showsPrograms ? accounts?.programs : accounts?.people
   const counts = countPresence(listed ?? [])
   const peopleCounts = countPresence(accounts?.people ?? [])
@@ -145,7 +151,7 @@ export function PresencePage({ duty }: { duty: ReactNode }) {
             ? t`People who are online now, and when the others were last seen.`
             : t`${plural(online, { one: '# person', other: '# people' })} online, ${away} away, ${offline} offline.`
         }
-        status={<LiveMark status={live.status} isLoaded={live.people !== null} />}
+        status={<LiveMark updatedAt={live.dataUpdatedAt} />}
       />
       <PageSection hasBodyWrapper={false}>
         {may('duty.list') && duty}
@@ -155,7 +161,7 @@ export function PresencePage({ duty }: { duty: ReactNode }) {
           rows={selected?.slice(offset, offset + paging.limit)}
           rowKey={(row) => row.person}
           error={accounts === undefined ? (error ?? live.error) : null}
-          onRetry={live.retry}
+          onRetry={() => void live.refetch()}
           paging={{ ...paging, offset, total: selected?.length ?? 0 }}
           onClearFilters={isFiltered ? clear : undefined}
           empty={{

@@ -19,7 +19,6 @@ import { PageHeader } from '../../../components/page/page-header.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { useSelectedId } from '../../../lib/navigation/use-selected-id.ts'
-import { usePresenceNow } from '../../../live/presence/use-live-presence.ts'
 import { GroupDetail, useGroup } from '../groups/group-detail.tsx'
 import { GroupsTable } from '../groups/groups-table.tsx'
 import { AddPeopleButtons } from './add-people-buttons.tsx'
@@ -38,7 +37,6 @@ export function PeoplePage() {
   const isGroup = selectedId !== null && !isPerson
   const [tab, setTab] = useState<TabKey>(isGroup ? 'groups' : 'people')
   const { actionsOf, dialog, showPassword } = usePersonActions()
-  const presenceNow = usePresenceNow()
   const detail = useQuery(
     trpc.people.get.queryOptions({ id: selectedId ?? '' }, { enabled: selectedId !== null && isPerson }),
   )
@@ -53,7 +51,7 @@ export function PeoplePage() {
         person && (
           <>
             <StatusLabel status={person.lockedUntil === null ? person.status : 'locked'} />{' '}
-            {person.status !== 'erased' && !person.isProgram && <StatusLabel status={presenceNow(person)} />}
+            {person.status !== 'erased' && !person.isProgram && <StatusLabel status={person.presence} />}
           </>
         )
       }
@@ -110,12 +108,7 @@ export function PeoplePage() {
       <PageSection hasBodyWrapper={false}>
         <TabContent id={`panel-${tab}`} eventKey={tab} activeKey={tab} aria-label={tabs[tab]}>
           {tab === 'people' ? (
-            <PeopleTable
-              selectedId={selectedId}
-              onSelect={select}
-              actionsOf={actionsOf}
-              presenceNow={presenceNow}
-            />
+            <PeopleTable selectedId={selectedId} onSelect={select} actionsOf={actionsOf} />
           ) : (
             <GroupsTable selectedId={selectedId} onSelect={select} />
           )}

@@ -117,10 +117,9 @@ interface PeopleTableProps {
   selectedId: string | null
   onSelect: (id: string) => void
   actionsOf: (person: PersonView) => OfferedAction[]
-  presenceNow: (person: PersonView) => PersonView['presence']
 }
 
-export function PeopleTable({ selectedId, onSelect, actionsOf, presenceNow }: PeopleTableProps) {
+export function PeopleTable({ selectedId, onSelect, actionsOf }: PeopleTableProps) {
   const { filters, change, query, table } = useTableFilters<Filters>({ text: '', role: '', status: '' })
   const wanted = {
     text: query.text,
@@ -139,7 +138,7 @@ export function PeopleTable({ selectedId, onSelect, actionsOf, presenceNow }: Pe
       label={t`People`}
       columns={list.data?.rows.some(({ providers }) => providers.length > 0) ? columnsWithSource : columns}
       {...table(list)}
-      rows={list.data?.rows.map((row) => ({ ...row, presence: presenceNow(row) }))}
+      rows={list.data?.rows}
       rowKey={(row) => row.id}
       onOpen={(row) => onSelect(row.id)}
       openKey={selectedId}

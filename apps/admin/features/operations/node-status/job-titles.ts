@@ -97,7 +97,6 @@ const titles: Record<string, string> = {
   'shared-address': t`Shared address`,
   'site-bundle': t`Copying site updates`,
   'site-updates': t`Site updates`,
-  'subscription-sessions': t`Closing ended sessions`,
   'time-server': t`Time server check`,
   'undelivered-messages': t`Undelivered message check`,
   'unstored-alarms': t`Distributing unstored alarms`,

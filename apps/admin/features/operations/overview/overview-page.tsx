@@ -30,7 +30,7 @@ const tolerableOffsetMs = 60_000
 /** The status board of the facility: the verdict and the problems, a tile per subject, and the next steps. */
 export function OverviewPage() {
   const overview = useOverview()
-  const { status, samples, lastAt, isStale, isResuming } = overview
+  const { status, current, lastAt, isStale, isResuming } = overview
   const now = useNow()
   const nodes = useNodes()
   const backups = useQuery(trpc.backups.status.queryOptions())
@@ -42,9 +42,9 @@ export function OverviewPage() {
   const isLoading =
     !health.isFetched || backups.isPending || (nodes.rows === undefined && nodes.error === null)
 
-  // This node's alerts arrive every second, and also without a quorum or a link to the core.
-  const node = status?.nodeName ?? ''
-  const own = [...cutLine(status), ...overview.alerts].map((alert) => ({ ...alert, node }))
+  // This node's alerts arrive at once, and also without a quorum or a link to the core.
+  const node = (current ?? status)?.nodeName ?? ''
+  const own = [...cutLine(status), ...(current?.alerts ?? [])].map((alert) => ({ ...alert, node }))
   const others = (listed.data?.alerts ?? []).filter(
     (alert) => alert.node !== node || !own.some(({ code }) => code === alert.code),
   )
@@ -89,10 +89,7 @@ export function OverviewPage() {
               <OverviewTiles tiles={tiles} />
               {health.data && <UnreachablePeople unreachable={health.data.unreachable} />}
               <OverviewNextSteps status={status} />
-              <OverviewFacility
-                status={status}
-                peopleOnline={(samples.at(-1) ?? status.sample).peopleOnline}
-              />
+              <OverviewFacility status={status} peopleOnline={(current ?? status.sample).peopleOnline} />
             </>
           )}
         </Stack>

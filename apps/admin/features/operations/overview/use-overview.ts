@@ -1,75 +1,48 @@
 'use client'
 
-import type { Alert, LiveSample, StatusView } from '@holdfast/api/contract/overview'
+import type { CurrentStatus, StatusView } from '@holdfast/api/contract/overview'
 import { useQuery } from '@tanstack/react-query'
-import { useSubscription } from '@trpc/tanstack-react-query'
-import { useCallback, useState } from 'react'
-import { useNow } from '../../../components/hooks/use-now.ts'
-import { noteFailure, trpc } from '../../../lib/api.ts'
-import { polling } from '../../../lib/connection/polling.ts'
+import { useEffect } from 'react'
+import { type Freshness, useFreshness } from '../../../components/hooks/use-freshness.ts'
+import { trpc } from '../../../lib/api.ts'
+import { polling, pollingUnlessFollowed } from '../../../lib/connection/polling.ts'
 
 /** Counts, disk and hashes change slowly; they are loaded again this often. */
 const statusRefreshMs = 10_000
-/** Points in the charts: five minutes at one a second, as many as the node keeps. */
-const chartSamples = 300
-/** A node that lives sends a sample every second; after this the page says that it is stale. */
-const staleMs = 5_000
 
-interface OverviewState {
+interface OverviewState extends Freshness {
   status: StatusView | undefined
+  current: CurrentStatus | undefined
   error: unknown
   refetch: () => void
-  /** Oldest first. */
-  samples: LiveSample[]
-  alerts: Alert[]
-  /** Milliseconds since 1970 of the newest sample; null before the first. */
-  lastAt: number | null
-  isStale: boolean
-  /** The page has just opened and has no current sample yet. */
-  isResuming: boolean
 }
 
-interface Live {
-  samples: LiveSample[]
-  alerts: Alert[] | null
-}
-
-/** Samples of the history and of the subscription as one line without doubles, oldest first. */
-export function mergeSamples(history: LiveSample[], live: LiveSample[]): LiveSample[] {
-  const byTime = new Map(history.map((sample) => [sample.at, sample]))
-  for (const sample of live) byTime.set(sample.at, sample)
-  return [...byTime.values()].sort((left, right) => left.at - right.at).slice(-chartSamples)
-}
-
-/** Cached samples age while the page is closed, so the node's time to respond starts at `openedAt`. */
-export function freshnessOf(lastAt: number | null, openedAt: number, now: number) {
-  const isOld = lastAt === null || now - lastAt > staleMs
-  const isResuming = isOld && now - openedAt <= staleMs
-  return { isResuming, isStale: isOld && !isResuming }
-}
-
-/** The node's state: what was asked for, kept fresh by what it sends every second. */
+/** The status of the node that the page is connected to, with its current alerts. */
 export function useOverview(): OverviewState {
-  const now = useNow()
-  const [openedAt] = useState(now)
   const query = useQuery(trpc.overview.status.queryOptions(undefined, polling(statusRefreshMs)))
-  const [live, setLive] = useState<Live>({ samples: [], alerts: null })
-  const take = useCallback(
-    ({ alerts, ...sample }: LiveSample & { alerts: Alert[] }) =>
-      setLive((kept) => ({ samples: [...kept.samples, sample].slice(-chartSamples), alerts })),
-    [],
+  const live = useQuery(
+    trpc.overview.current.queryOptions(undefined, {
+      ...pollingUnlessFollowed('overview.current'),
+      gcTime: 0,
+    }),
   )
-  useSubscription(trpc.overview.live.subscriptionOptions(undefined, { onData: take, onError: noteFailure }))
-
-  const samples = mergeSamples(query.data?.history ?? [], live.samples)
-  const lastAt = samples.at(-1)?.at ?? null
+  const { data: status, refetch } = query
+  const current =
+    live.isError && query.dataUpdatedAt > live.dataUpdatedAt
+      ? status && { ...status, peopleOnline: status.sample.peopleOnline }
+      : live.data
+  const hasFailedOver = status !== undefined && current !== undefined && current.nodeName !== status.nodeName
+  useEffect(() => {
+    if (hasFailedOver) void refetch()
+  }, [hasFailedOver, refetch])
+  const { lastAt, isStale, isResuming } = useFreshness(Math.max(query.dataUpdatedAt, live.dataUpdatedAt))
   return {
-    status: query.data,
+    status,
+    current,
     error: query.error,
-    refetch: () => void query.refetch(),
-    samples,
-    alerts: live.alerts ?? query.data?.alerts ?? [],
+    refetch: () => void refetch(),
     lastAt,
-    ...freshnessOf(lastAt, openedAt, now),
+    isStale,
+    isResuming: isResuming || (live.isPending && !isStale),
   }
 }

@@ -14,6 +14,8 @@ const resolvedAlertsMs = 3_600_000
 
 const on = (...topics: Topic[]) => ({ on: () => topics })
 
+/** The health of this node and its cluster. */
+const health = { ...on(), everyMs: 1_000, edgeIntervalMs: 5_000 }
 const devices = on('audit', 'device', 'device_detail', 'presence', 'person')
 const storedFiles = {
   ...on('files', 'file_use', 'messages', 'channel', 'person', 'setting:policy'),
@@ -21,6 +23,9 @@ const storedFiles = {
 }
 
 export const consoleQueries = {
+  'overview.current': health,
+  'cluster.current': health,
+
   'people.get': {
     on: (call) => {
       const { id } = call.input

@@ -20,9 +20,11 @@ export interface Declaration<Input = unknown, Result = unknown> {
   on(call: Call<Input, Result>): readonly Topic[]
   /** The times at which the result changes without a commit. Past ones are ignored. */
   at?(call: Call<Input, Result>): readonly (number | null | undefined)[]
+  /** For a measurement, whose changes nothing reports: the interval at which it runs again. */
+  everyMs?: number
   /** The shortest wait between a change and the next run. */
   delayMs?: number
-  /** The interval at which an edge node's clients fetch it, if the core does not report a topic to edge nodes. */
+  /** The interval at which an edge node's clients fetch it, if it is a measurement or the core does not report a topic to edge nodes. */
   edgeIntervalMs?: number
   /** An edge node answers it from its replica, even while its link is up. */
   isLocal?: true

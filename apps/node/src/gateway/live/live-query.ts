@@ -115,7 +115,8 @@ export class LiveQuery implements Subscriber {
     const status = error?.data.httpStatus ?? 200
     if (declaration === undefined || status === 400) return null
     const { topics, expiresInMs } = this.#dependencies(declaration, caller, data)
-    return { topics, sentBytes, expiresInMs: status >= 429 ? retryMs : expiresInMs }
+    const waitMs = Math.min(expiresInMs, declaration.everyMs ?? Number.POSITIVE_INFINITY)
+    return { topics, sentBytes, expiresInMs: status >= 429 ? retryMs : waitMs }
   }
 
   /** The client fetches the result itself, with its own credentials, and learns only that something has changed. */
@@ -131,7 +132,7 @@ export class LiveQuery implements Subscriber {
       isEdge ? unreplicated.test(topic) : processTopics.some((each) => each === topic)
     const followed = visible.filter((topic) => !isUnreported(topic))
     const intervalMs =
-      followed.length < visible.length
+      followed.length < visible.length || declaration.everyMs !== undefined
         ? (declaration.edgeIntervalMs ?? unreplicatedMs)
         : Number.POSITIVE_INFINITY
     return { topics: [...followed, 'link'], expiresInMs: Math.min(expiresInMs, intervalMs), sentBytes }

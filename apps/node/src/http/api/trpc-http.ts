@@ -16,7 +16,7 @@ import { dropBody, pauseBeyond } from '../limits/unread-bodies.ts'
 import { handOn, type Routed } from '../proxy/onward.ts'
 import type { Onward } from '../proxy/upstream.ts'
 import { decodePath, readBody } from '../request.ts'
-import { answer, answerJson, sayWhen } from '../server/answers.ts'
+import { answerJson, sayWhen } from '../server/answers.ts'
 import { isForeign } from '../server/other-pages.ts'
 import {
   channelsOfInput,
@@ -31,9 +31,9 @@ import { answerQuery, plainQueryOf } from './trpc-query.ts'
 
 export const trpcPrefix = '/trpc/'
 
-/** tRPC keeps its procedures by their whole path, `presence.live`, which its type does not tell. */
+/** tRPC keeps its procedures by their whole path, `presence.list`, which its type does not tell. */
 const procedures = appRouter._def.procedures as unknown as Readonly<
-  Record<string, { _def: { type: 'query' | 'mutation' | 'subscription' } }>
+  Record<string, { _def: { type: 'query' | 'mutation' } }>
 >
 
 /**
@@ -60,12 +60,6 @@ export async function handleTrpc(
   delete request.headers['trpc-accept']
   // A batch lists them with commas.
   const names = decodePath(path.slice(trpcPrefix.length)).split(',')
-  if (asksForSubscription(names)) {
-    admission.takeOpen(request, response)
-    response.setHeader('Upgrade', 'websocket')
-    answer(response, { status: 426, body: 'Subscribe over the WebSocket /trpc.\n' })
-    return
-  }
   const isPost = names.every((name) => name === postProcedure)
   const isUrgent =
     isPost && routed ? urgentPosts(dependencies, (body) => postsOfInput(body, isBatch(request))) : undefined
@@ -180,13 +174,6 @@ const isBatch = ({ url = '' }: IncomingMessage): boolean => /[?&]batch=1(&|$)/.t
 function goesOn(onward: Onward, names: readonly string[], { caller, refusal }: Called): boolean {
   if (caller !== null || (refusal !== null && onward.judges(refusal))) return true
   return names.some((name) => allowed(name, null) || !Object.hasOwn(procedures, name))
-}
-
-/** Whether one of these procedures is a subscription. */
-function asksForSubscription(names: readonly string[]): boolean {
-  return names.some(
-    (name) => Object.hasOwn(procedures, name) && procedures[name]?._def.type === 'subscription',
-  )
 }
 
 /**

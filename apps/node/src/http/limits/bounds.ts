@@ -70,17 +70,6 @@ export const httpBounds = {
   tokenLength: 512,
   /** Of one WebSocket message: 1 MB in pieces of 4 KB, as some libraries send it, has half as many. */
   messageFragments: 512,
-  /** tRPC WebSockets at once: one per open tab of the admin UI. The last ones are for staff. */
-  trpcSockets: 512,
-  trpcSocketsForStaff: 32,
-  /** Subscriptions of one tRPC WebSocket. */
-  subscriptionsPerSocket: 16,
-  /** One message of a tRPC WebSocket; a subscription request is far smaller. */
-  trpcMessageBytes: 64 * 1024,
-  /** How often the session of every tRPC WebSocket is looked at again. */
-  sessionCheckMs: 30_000,
-  trpcPingMs: 30_000,
-  trpcPongWaitMs: 10_000,
   /** Backups that are sent at once. */
   downloads: 16,
   downloadChunkBytes: 256 * 1024,

@@ -13,7 +13,7 @@ import { expect, test } from 'vitest'
 import { createLogger } from '../../platform/logger.ts'
 import { Budgets } from '../../services/messaging/budgets/budgets.ts'
 import { TestClock } from '../../trust/clock-fixture.ts'
-import { startHttp, type TestServer, testCaller, testConfig, upgradeStatus } from '../http-fixture.ts'
+import { startHttp, type TestServer, testCaller, testConfig } from '../http-fixture.ts'
 import { httpBounds } from './bounds.ts'
 
 const codeOf = (body: string): string => JSON.parse(body).error.data.holdfast
@@ -102,26 +102,6 @@ test('one person at full speed is told to wait, and others are not', async () =>
   expect(taken).toBeGreaterThanOrEqual(left)
   expect(answer.status).toBe(429)
   expect((await server.call(path, { headers: calm })).status).toBe(200)
-})
-
-test('one person has some live pages, all people leave a reserve for staff', async () => {
-  await using server = await startHttp()
-  const open = (headers: Record<string, string>) => {
-    const socket = server.webSocket('/trpc', headers)
-    // Opening them all can take longer than tRPC waits for the answer to its ping.
-    socket.on('message', (data) => String(data) === 'PING' && socket.send('PONG'))
-    return upgradeStatus(socket)
-  }
-  let slots = httpBounds.trpcSockets - httpBounds.trpcSocketsForStaff
-  for (let person = 0; slots > 0; person++) {
-    const headers = signIn(server, `person${person}`)
-    const own = Math.min(slots, shares.liveSockets.atOnce)
-    for (let i = 0; i < own; i++) expect(await open(headers)).toBe(101)
-    if (person === 0) expect(await open(headers)).toBe(429)
-    slots -= own
-  }
-  expect(await open(signIn(server, 'late'))).toBe(503)
-  expect(await open(signIn(server, 'olga', 'owner'))).toBe(101)
 })
 
 test('an address without a session is told to wait, while people who are signed in there are served', async () => {

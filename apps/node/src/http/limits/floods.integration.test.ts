@@ -3,19 +3,9 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
-import { rates } from '@holdfast/api/contract/budgets'
-import { closeCodes } from '@holdfast/api/contract/frames'
 import type { Services } from '@holdfast/api/contract/services'
 import { expect, onTestFinished, test, vi } from 'vitest'
-import {
-  asScraper,
-  browser,
-  closeCode,
-  readAll,
-  startHttp,
-  type TestServer,
-  testToken,
-} from '../http-fixture.ts'
+import { asScraper, readAll, startHttp, type TestServer, testToken } from '../http-fixture.ts'
 import { httpBounds } from './bounds.ts'
 
 const floodBytes = 4 * 1024 ** 2
@@ -106,25 +96,6 @@ test('a ping is answered, and a few requests in a row are, in their order', asyn
   const socket = await server.connectTls()
   socket.write(head('GET /healthz') + head('PUT /healthz') + head('GET /client/v1', 'Connection: close'))
   expect((await readAll(socket)).match(/(?<=HTTP\/1\.1 )\d+/g)).toEqual(['200', '405', '426'])
-})
-
-test('regression: the signs of life of a page count as calls', async () => {
-  await using server = await startHttp()
-  const page = server.webSocket('/trpc', browser(server))
-  await once(page, 'open')
-  for (let i = 0; i < rates.calls.burst * 3; i++) page.send('PING')
-  page.close()
-  expect(await closeCode(page)).toBe(closeCodes.tooMany)
-})
-
-test('regression: each of the calls in one message of a page counts', async () => {
-  await using server = await startHttp()
-  const page = server.webSocket('/trpc', browser(server))
-  await once(page, 'open')
-  const calls = Array(rates.calls.burst).fill({ id: 1, method: 'subscription.stop' })
-  for (let i = 0; i < 4; i++) page.send(JSON.stringify(calls))
-  page.close()
-  expect(await closeCode(page)).toBe(closeCodes.tooMany)
 })
 
 test('regression: of many calls in a row on one connection at most the first is carried out', async () => {

@@ -16,11 +16,10 @@ import { apiPrefix } from '../api/api.ts'
 import { hooksPrefix } from '../api/hooks.ts'
 import { trpcPrefix } from '../api/trpc-http.ts'
 import { decodePath, onwardHeaders, pathOf } from '../request.ts'
-import { answerRaw, whenOver } from '../server/answers.ts'
+import { whenOver } from '../server/answers.ts'
 import { clientAddress } from '../server/client-address.ts'
 import { downloadPrefix } from '../transfers/downloads.ts'
 import { filesPrefix } from '../transfers/file-transfers.ts'
-import { putThrough } from './put-through.ts'
 import type { Admitted, CoreProxy } from './upstream.ts'
 
 const signInPath = `${trpcPrefix}auth.login`
@@ -154,28 +153,6 @@ export class CoreRequests implements CoreProxy {
     response.end()
   }
 
-  /** Subscriptions of the pages, of somebody with a session. */
-  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, personId: string): void {
-    socket.on('error', ignore)
-    let asked: ClientRequest
-    try {
-      asked = this.#ask(request, personId, 'live')
-    } catch (error) {
-      answerRaw(
-        socket,
-        error instanceof HoldfastError ? errorStatus[error.code] : 503,
-        (error as Error).message,
-      )
-      return
-    }
-    asked.once('error', () => answerRaw(socket, 503, cutOff().message))
-    asked.once('response', ({ statusCode = 502 }) =>
-      answerRaw(socket, statusCode, 'The core refused this connection.'),
-    )
-    putThrough(asked, socket, head)
-    asked.end()
-  }
-
   /** @throws HoldfastError why it does not go to the core */
   #ask(request: IncomingMessage, personId: string | null, use: StreamPurpose | 'urgent'): ClientRequest {
     const { method = 'GET', url: path = '/' } = request
@@ -185,7 +162,7 @@ export class CoreRequests implements CoreProxy {
       method,
       path,
       createConnection: () => line,
-      headers: { ...onwardHeaders(request), connection: use === 'live' ? 'Upgrade' : 'close' },
+      headers: { ...onwardHeaders(request), connection: 'close' },
     })
   }
 
@@ -259,5 +236,3 @@ function firstOf(text: string): unknown {
     return null
   }
 }
-
-function ignore(): void {}

@@ -13,7 +13,7 @@ import { Budgets } from '../../services/messaging/budgets/budgets.ts'
 import { LinkQuota, maxInFlight } from '../../services/messaging/budgets/link-quota.ts'
 import { TestClock } from '../../trust/clock-fixture.ts'
 import type { HttpDependencies } from '../dependencies.ts'
-import { browser, startHttp, testConfig, testToken, upgradeStatus } from '../http-fixture.ts'
+import { startHttp, testConfig, testToken } from '../http-fixture.ts'
 import { CoreRequests } from './core-requests.ts'
 import { ServiceRequests } from './service-requests.ts'
 
@@ -94,8 +94,6 @@ describe.each(['home', 'another process'] as const)('what is handed on to %s', (
       for (const path of paths) expect(await post(path, who), path).toBe(401)
       expect((await server.call('/backups/b', { headers: who })).status).toBe(401)
     }
-    const cookie = { origin: server.origin, cookie: `__Host-holdfast=${'X'.repeat(43)}` }
-    for (const who of [{}, cookie]) expect(await upgradeStatus(server.webSocket('/trpc', who))).toBe(401)
     expect(there.paths).toEqual([])
   })
 
@@ -142,13 +140,6 @@ test('regression: an address has few requests on their way home, also when it le
   expect(await post('/trpc/messages.post', member)).toBe(200)
   expect(await post('/trpc/auth.login', { ...stranger, 'x-forwarded-for': '10.0.0.8' })).toBe(200)
   expect(there.paths.filter((path) => path === '/a-page')).toHaveLength(maxInFlight.perAddress)
-})
-
-test('regression: a person has only so many live pages at an edge node', async () => {
-  const { server, there, budgets } = await start('home')
-  budgets.hold('liveSockets', 'p_00000000000000000001', shares.liveSockets.atOnce)
-  expect(await upgradeStatus(server.webSocket('/trpc', browser(server)))).toBe(429)
-  expect(there.paths).toEqual([])
 })
 
 test('a token without the proof of its device goes home for the audit log, with the few KB of a stranger', async () => {

@@ -41,7 +41,6 @@ export interface CoreProxy extends Onward {
   answers(path: string): boolean
   isUploading(socket: Duplex): boolean
   refusalOf(path: string): HoldfastError | null
-  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer, personId: string): void
 }
 
 /** Forwards requests to this node's worker processes; see service-requests.ts. */

@@ -20,7 +20,7 @@ export class HttpCounters {
   }
 
   /** Prometheus text, exposition format 0.0.4. */
-  render(now: { connections: number; refused: number; clientSockets: number; trpcSockets: number }): string {
+  render(now: { connections: number; refused: number; clientSockets: number }): string {
     return [
       '# HELP holdfast_http_connections Open TCP connections on the HTTPS port.',
       '# TYPE holdfast_http_connections gauge',
@@ -31,7 +31,6 @@ export class HttpCounters {
       '# HELP holdfast_websockets Open WebSockets by kind.',
       '# TYPE holdfast_websockets gauge',
       `holdfast_websockets{kind="client"} ${now.clientSockets}`,
-      `holdfast_websockets{kind="trpc"} ${now.trpcSockets}`,
       '# HELP holdfast_http_answers_total HTTP responses by status class.',
       '# TYPE holdfast_http_answers_total counter',
       ...statusClasses.map(

@@ -147,11 +147,6 @@ test('GET cannot change anything, and a subscription is no HTTP call', async () 
   const head = await server.call('/trpc/auth.logout', { headers, method: 'HEAD' })
   expect([head.status, head.body]).toEqual([204, ''])
   expect(server.seen.logouts).toBe(0)
-  for (const path of ['/trpc/presence.live', '/trpc/setup.state%2Cpresence.live?batch=1']) {
-    const stream = await server.call(path, { headers: { ...headers, accept: 'text/event-stream' } })
-    expect(stream, path).toMatchObject({ status: 426, body: 'Subscribe over the WebSocket /trpc.\n' })
-  }
-  expect(server.seen.subscriptions).toBe(0)
 })
 
 test('an ended session is told apart from none', async () => {

@@ -155,12 +155,6 @@ test('while clients are kept out no call reaches a service, the gateway refuses 
   expect(refused.body).toContain('This node is testing a new version.')
   // By this a client knows that nothing was done, and asks another node.
   expect(JSON.parse(refused.body).error.data.retryAfterMs).toBeGreaterThan(0)
-  const subscribes = await new Promise<string>((resolve) => {
-    const socket = server.webSocket('/trpc')
-    socket.once('open', () => resolve('open'))
-    socket.once('error', (error) => resolve(error.message))
-  })
-  expect(subscribes).toContain('503')
   expect(JSON.parse((await server.call('/readyz')).body)).toMatchObject({ ready: false, onTrial: true })
   expect((await server.call('/healthz')).status).toBe(200)
   closed = null

@@ -45,16 +45,11 @@ import { ManagedListeners } from './managed-listeners.ts'
 import { answerPage, isMemberPage } from './other-pages.ts'
 import { inOrder } from './pipelining.ts'
 import { type ContextsByName, contextsByName, handshakeCallbacks, secureContextOptions } from './tls.ts'
-import { clientPath, trpcSocketPath, Upgrades } from './upgrades.ts'
+import { clientPath, Upgrades } from './upgrades.ts'
 
 /** The node's one public port; docs/reference/http.md says what it answers. */
 export class HttpServer implements AsyncDisposable {
   readonly jobs = [
-    new Job({
-      name: 'subscription-sessions',
-      everyMs: httpBounds.sessionCheckMs,
-      run: () => this.#upgrades.trpc.checkSessions(),
-    }),
     new Job({
       name: 'response-timeouts',
       everyMs: httpBounds.answerCheckMs,
@@ -149,9 +144,8 @@ export class HttpServer implements AsyncDisposable {
     this.#tls = tls
   }
 
-  /** Cuts the subscriptions and downloads of sessions that ended; call it the moment they do. */
+  /** Cuts the uploads and downloads of sessions that ended; call it the moment they do. */
   closeSessions(ended: (caller: Caller) => boolean): void {
-    this.#upgrades.trpc.closeSessions(ended)
     this.#downloads.closeSessions(ended)
     this.#transfers.closeSessions(ended)
   }
@@ -165,12 +159,6 @@ export class HttpServer implements AsyncDisposable {
 
   /** The ntfy app reconnects at once after an orderly end, but waits after a cut. */
   endPagerStreams(): void {
-    this.#pagers?.closeStreams()
-  }
-
-  /** Cuts all subscriptions. */
-  closeSockets(): void {
-    this.#upgrades.trpc.closeAll()
     this.#pagers?.closeStreams()
   }
 
@@ -312,7 +300,7 @@ export class HttpServer implements AsyncDisposable {
     if (this.#pagers?.serves(path))
       return this.#pagers.handle(request, response, () => this.#admission.takeOpen(request, response))
     const isApi = [trpcPrefix, hooksPrefix, apiPrefix, filesPrefix].some((prefix) => path.startsWith(prefix))
-    const isOwnRoute = isApi || path === trpcSocketPath || this.#endpoint(path) !== null
+    const isOwnRoute = isApi || this.#endpoint(path) !== null
     const publish = isOwnRoute
       ? null
       : publishRouteOf(request, path, path === '/' || this.#ui?.get(path) !== undefined)
@@ -351,7 +339,7 @@ export class HttpServer implements AsyncDisposable {
       )
       return caller === null ? undefined : this.#transfers.handle(request, response, path, caller)
     }
-    if (path === clientPath || path === trpcSocketPath) {
+    if (path === clientPath) {
       response.setHeader('Upgrade', 'websocket')
       answer(response, { status: 426, body: 'This endpoint requires a WebSocket.\n' })
       return
@@ -399,7 +387,6 @@ export class HttpServer implements AsyncDisposable {
       connections: this.#connections.size,
       refused: this.#connections.refused,
       clientSockets: this.#upgrades.clientCount,
-      trpcSockets: this.#upgrades.trpcCount,
     })
   }
 }

@@ -1,18 +1,14 @@
-/** WebSocket upgrades (RFC 6455): the client protocol and tRPC subscriptions. */
+/** WebSocket upgrades (RFC 6455): the client protocol and the links of edge nodes. */
 
 import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { shares } from '@holdfast/api/contract/budgets'
-import type { Caller } from '@holdfast/api/contract/calls'
-import { errorFrame, errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
+import { errorFrame, type HoldfastError } from '@holdfast/api/contract/errors'
 import { closeCodes, type ServerFrame } from '@holdfast/api/contract/frames'
-import { inEnglish } from '@holdfast/api/contract/node-text'
 import { internalErrorCloseCode } from '@holdfast/api/contract/protocol'
 import { type WebSocket, WebSocketServer } from 'ws'
 import { edgePath } from '../../edge/link/protocol.ts'
 import { guardSocket } from '../../platform/socket-guard.ts'
-import { credentialsOf, findCaller } from '../api/trpc-context.ts'
-import { TrpcSockets } from '../api/trpc-socket.ts'
 import type { HttpDependencies } from '../dependencies.ts'
 import { httpBounds } from '../limits/bounds.ts'
 import { countForPerson } from '../limits/open-connections.ts'
@@ -21,7 +17,6 @@ import { answerRaw } from './answers.ts'
 import { isForeign, isMemberPage } from './other-pages.ts'
 
 export const clientPath = '/client/v1'
-export const trpcSocketPath = '/trpc'
 
 /** A broken frame or a lost line; ws closes the socket by itself, and the listener keeps the process alive. */
 function ignoreError(): void {}
@@ -55,13 +50,6 @@ export class Upgrades {
     maxPayload: shares.openBodyBytes.atOnce,
     skipUTF8Validation: false,
   })
-  readonly #watchers = new WebSocketServer({
-    noServer: true,
-    maxFragments: httpBounds.messageFragments,
-    perMessageDeflate: false,
-    maxPayload: httpBounds.trpcMessageBytes,
-    skipUTF8Validation: false,
-  })
   readonly #edges = new WebSocketServer({
     noServer: true,
     maxFragments: httpBounds.messageFragments,
@@ -70,20 +58,14 @@ export class Upgrades {
     // More as soon as it has shown whose it is.
     maxPayload: shares.openBodyBytes.atOnce,
   })
-  readonly trpc: TrpcSockets
   #stopping = false
 
   constructor(dependencies: HttpDependencies) {
     this.#dependencies = dependencies
-    this.trpc = new TrpcSockets(dependencies, this.#watchers)
   }
 
   get clientCount(): number {
     return this.#clients.clients.size
-  }
-
-  get trpcCount(): number {
-    return this.#watchers.clients.size
   }
 
   /** Handles the server's `upgrade` event. */
@@ -96,31 +78,23 @@ export class Upgrades {
     } else if (path === edgePath && acceptEdge !== undefined && closed === null) {
       const accept: Accept = (line) => acceptEdge(line, originOf(request), request.socket)
       this.#edges.handleUpgrade(request, socket, head, safely(accept))
-    } else if (path !== clientPath && path !== trpcSocketPath) {
+    } else if (path !== clientPath) {
       answerRaw(socket, 404, 'No WebSocket endpoint at this path.')
-    } else if (
-      path === clientPath
-        ? isForeign(this.#dependencies, request) && !isMemberPage(this.#dependencies, request)
-        : provenance(request) === 'foreign'
-    ) {
+    } else if (isForeign(this.#dependencies, request) && !isMemberPage(this.#dependencies, request)) {
       answerRaw(socket, 403, 'Connections from this origin are not allowed.')
-    } else if (path === clientPath && others?.hasMessages) {
+    } else if (others?.hasMessages) {
       const away = await others.upgrade(request, socket, head)
       if (away) this.#clients.handleUpgrade(request, socket, head, safely(refuse(away)))
-    } else if (path === clientPath) {
+    } else {
       // The gateway says by itself why it lets nobody in: a browser shows no page the answer to a refused upgrade.
       this.#clients.handleUpgrade(request, socket, head, safely(this.#acceptClient))
-    } else if (closed !== null) {
-      answerRaw(socket, 503, inEnglish(closed))
-    } else {
-      await this.#upgradeTrpc(request, socket, head)
     }
   }
 
   /** Tells every WebSocket that the node stops, and takes no more of them. */
   goAway(code: number): void {
     this.#stopping = true
-    for (const server of [this.#clients, this.#watchers, this.#edges]) {
+    for (const server of [this.#clients, this.#edges]) {
       for (const socket of server.clients) socket.close(code, 'the node is stopping')
     }
   }
@@ -142,42 +116,5 @@ export class Upgrades {
       this.#dependencies.logger.error({ err: error, remote }, 'a client connection could not be accepted')
       socket.close(internalErrorCloseCode)
     }
-  }
-
-  async #upgradeTrpc(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
-    socket.on('error', ignoreError)
-    try {
-      const credentials = credentialsOf(request)
-      if (request.headers.origin === undefined || credentials === null || !credentials.viaCookie) {
-        answerRaw(socket, 401, 'Subscriptions need the session cookie and the Origin of this node.')
-        return
-      }
-      const { caller, refusal } = await findCaller(this.#dependencies, request)
-      if (socket.destroyed) return
-      if (caller === null) answerRaw(socket, 401, refusal?.message ?? 'Sign in first.')
-      else if (this.#stopping) answerRaw(socket, 503, 'The node is stopping.')
-      else {
-        socket.once('close', this.trpc.hold(caller))
-        countForPerson(socket, caller.personId)
-        const { remoteCore } = this.#dependencies
-        if (remoteCore === undefined) this.#acceptTrpc(request, socket, head, caller)
-        else remoteCore.upgrade(request, socket, head, caller.personId)
-      }
-    } catch (error) {
-      if (error instanceof HoldfastError) {
-        answerRaw(socket, errorStatus[error.code], error.message)
-        return
-      }
-      this.#dependencies.logger.error({ err: error }, 'a WebSocket upgrade failed')
-      answerRaw(socket, 500, 'Internal error. See the node log.')
-    }
-  }
-
-  #acceptTrpc(request: IncomingMessage, socket: Duplex, head: Buffer, caller: Caller): void {
-    const credentials = credentialsOf(request)
-    if (credentials === null) return
-    socket.removeListener('error', ignoreError)
-    const accept: Accept = (webSocket) => this.trpc.accept(webSocket, request, caller, credentials)
-    this.#watchers.handleUpgrade(request, socket, head, safely(accept))
   }
 }

@@ -60,7 +60,7 @@ export const actions: Coverage = {
     'is empty while the node can write; the isolation test checks its readers': words('alarms.unstored'),
     'returns receipts, presence or reachability': words(`
       alarms.health alarms.delivery messages.receipts messages.receiptCounts
-      messages.marks alarms.unreachable presence.list presence.live presence.here presence.states
+      messages.marks alarms.unreachable presence.list presence.states
       frame.presence frame.sound frame.watch frame.typing frame.ping`),
     'ends or pauses subscriptions': words('frame.unsubscribe frame.visibility'),
     'returns the caller’s own duty roles and shifts': words('duty.mine duty.shifts'),
@@ -92,11 +92,11 @@ export const actions: Coverage = {
       audit.prove auditForwarding.status auditForwarding.test auditForwarding.set alerts.list alerts.resolved alerts.mute
       alerts.config alerts.saveRule alerts.removeRule alerts.setRelay alerts.test local.alerts nodeLogs.read nodeLogs.supportReport`),
     'returns the state or settings of nodes': words(`
-      setup.state setup.checkCode setup.complete overview.status overview.live settings.get settings.update settings.node
+      setup.state setup.checkCode setup.complete overview.status overview.current settings.get settings.update settings.node
       settings.previewDirectRetention
       settings.updateNode updates.status updates.upload updates.check updates.install updates.stopRollout time.read time.confirm
       siteUpdates.list siteUpdates.upload siteUpdates.check siteUpdates.send siteUpdates.install siteUpdates.cancel
-      time.set ca.status ca.replace ca.end ca.check ca.confirm discovery.peers discovery.dns cluster.status cluster.live
+      time.set ca.status ca.replace ca.end ca.check ca.confirm discovery.peers discovery.dns cluster.status cluster.current
       cluster.create cluster.invite cluster.revokeInvitation cluster.requestInvitation cluster.admit cluster.join cluster.offer cluster.add cluster.remove
       cluster.renewKeys cluster.setAddress cluster.recoveryPlan cluster.recover cluster.recoverAsRoot edges.list edges.former
       edges.invite edges.join edges.cost edges.line edges.remove topology.get topology.test topology.arrange topology.picture

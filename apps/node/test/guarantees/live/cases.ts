@@ -49,6 +49,7 @@ export function casesOf(f: Pick<Facility, 'id'>, { alarmSeq: seq, file, device }
       members: [{ id: channel }],
       mayCreate: none,
     },
+    cluster: { current: none },
     copies: { get: none },
     devices: { mine: none, list: [{}], get: [{ id: device }], connections: [{ id: device }] },
     duty: {
@@ -78,6 +79,7 @@ export function casesOf(f: Pick<Facility, 'id'>, { alarmSeq: seq, file, device }
     notices: { list: none },
     offlineSignIn: { sites: [{}] },
     oidc: { get: none, offer: none },
+    overview: { current: none },
     pagers: { mine: none },
     people: { list: [{}], names: none, get: [{ id: f.id('ada') }] },
     presence: { list: none, states: [{ people: ids }] },

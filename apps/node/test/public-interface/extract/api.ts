@@ -1,5 +1,5 @@
 /** Procedures, frames, access rules, settings, error codes and limits, from the contract. */
-import type { Type, TypeReference } from 'typescript/sync'
+import type { Type } from 'typescript/sync'
 import type { ZodType } from 'zod'
 import { type Entry, type Item, item } from '../item.ts'
 import { describeSchema } from './schemas.ts'
@@ -23,8 +23,7 @@ export async function procedures(sources: Sources, types: Types): Promise<Item> 
   const field = (type: Type, name: string) => checker.getTypeOfSymbol(checker.getPropertyOfType(type, name)!)!
   const record = ['_def', 'record'].reduce(field, routerType)
   const entries = mapped(router._def.procedures, ({ _def: { type, inputs } }, path) => {
-    let output = [...path.split('.'), '_def', '$types', 'output'].reduce(field, record)
-    if (type === 'subscription') output = checker.getTypeArguments(output as TypeReference)[0]!
+    const output = [...path.split('.'), '_def', '$types', 'output'].reduce(field, record)
     const input = inputs.map((schema, index): Entry => [`input${index || ''}`, describeSchema(schema)])
     return item([type], [...input, ['output', types.describe(output)]])
   })

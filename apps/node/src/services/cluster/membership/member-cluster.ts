@@ -50,7 +50,6 @@ import { sharedAddressOf } from '../../../state/shared-address.ts'
 import { fingerprint } from '../../../trust/certificates.ts'
 import { refuseEdge } from '../../../trust/edge-mark.ts'
 import { notRoot, takeProof } from '../../../trust/local-proof.ts'
-import { everySecond } from './live.ts'
 import { Newcomer, type NewcomerOptions, reached } from './newcomer.ts'
 
 /** Life of the invitation that a found node gets with the offer. */
@@ -112,10 +111,6 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
       ...(config.failover === 'load-balancer' && { isLoadBalanced: true }),
       pace: pace(),
     })
-  }
-
-  live(signal: AbortSignal): AsyncGenerator<ClusterView> {
-    return everySecond(() => this.status(), signal)
   }
 
   create(): Promise<never> {

@@ -8,7 +8,6 @@ import { nextGeneration } from '../../../data/membership.ts'
 import { httpsUrl, ownAddress, raftUrl } from '../../../platform/addresses.ts'
 import { type Actor, callerActor } from '../../../state/commands.ts'
 import { createInterconnect } from '../../../trust/interconnect.ts'
-import { everySecond } from './live.ts'
 import { Newcomer, type NewcomerOptions } from './newcomer.ts'
 
 export interface SingleClusterOptions extends NewcomerOptions {
@@ -40,10 +39,6 @@ export class SingleCluster extends Newcomer<SingleClusterOptions> implements Clu
     const { core, config, startedAt, httpsPort } = this.o
     const url = httpsUrl(config.clusterAddress ?? 'localhost', httpsPort())
     return Promise.resolve(singleView(core, startedAt, { url, address: config.clusterAddress }))
-  }
-
-  live(signal: AbortSignal): AsyncGenerator<ClusterView> {
-    return everySecond(() => this.status(), signal)
   }
 
   /** @throws HoldfastError `conflict` when the node has no address, or no etcd */

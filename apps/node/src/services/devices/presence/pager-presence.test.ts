@@ -65,16 +65,6 @@ test.each([
   expect(core.reachOf(personId, channel)).toBe(kind)
 })
 
-test.each([null, deviceId])(
-  'a page whose connection is refused is online, but cannot be rung (device %s)',
-  async (id) => {
-    using machine = new TestMachine().setUp().populate()
-    const presence = presenceOn(machine)
-    await presence.attend({ personId, deviceId: id }, { away: false }, new AbortController().signal).next()
-    expect([presence.of(personId), presence.reachOf(personId)]).toEqual(['online', null])
-  },
-)
-
 test("a member's full state includes the pagers at its edge nodes, and their blocked tabs", () => {
   using machine = new TestMachine().setUp().populate()
   const [member, other] = [presenceOn(machine), presenceOn(machine)]

@@ -13,8 +13,6 @@ import {
   presenceOf,
 } from './attendance.ts'
 import { ConnectionViews, edgeOf, type ReportedConnection } from './connection-views.ts'
-import { livePresence } from './live-presence.ts'
-import { attendPage, type PageCaller } from './page-attendance.ts'
 import {
   inParts,
   type PeerDevice,
@@ -317,15 +315,6 @@ export class Presence {
   onChange(listener: (people: PresenceState[]) => void): () => void {
     this.listeners.add(listener)
     return () => this.listeners.delete(listener)
-  }
-
-  live(signal: AbortSignal): AsyncGenerator<PresenceState[]> {
-    return livePresence(this, signal)
-  }
-
-  /** An open page of the browser: its person is present until the signal aborts. Yields once that is counted. */
-  attend(caller: PageCaller, { away }: { away: boolean }, signal: AbortSignal): AsyncGenerator<'here'> {
-    return attendPage(this, { caller, away, clock: this.clock }, signal)
   }
 
   private reportedOf(personId: string): ReportedConnection[] {

@@ -30,10 +30,11 @@ test.each([
   expect(quota.refusal('p_2')).toBeNull()
 })
 
-test('live data leaves quota for messages, and a user over quota can sign out', () => {
+test('a page’s reads leave quota for messages, and a user over quota can sign out', () => {
   const { quota } = link(capBytes)
-  const meter = quota.admitStream('p_1', 'live', 0)
-  while (meter(100));
+  const meter = quota.admitStream('p_1', 'replicated', 0)
+  while (quota.refusal('p_1', 100) === null) meter(100)
+  expect(() => quota.admitStream('p_1', 'replicated', 0)).toThrow('your bandwidth quota')
   expect(quota.refusal('p_1')).toBeNull()
   quota.charge('p_1', 0.15 * capBytes)
   expect(() => quota.admitStream('p_1', 'call', 0)).toThrow('your bandwidth quota')

@@ -8,6 +8,7 @@ import {
   type NodeStatusView,
   nodeStatusViewSchema,
 } from '@holdfast/api/contract/node-status'
+import type { LiveSample } from '@holdfast/api/contract/overview'
 import type { Services } from '@holdfast/api/contract/services'
 import type { Config } from '../../../config/config.ts'
 import { nodeCall, noInput } from '../../../data/calls/definition.ts'
@@ -63,7 +64,9 @@ export class NodeStatus implements Part {
 
   async start(): Promise<void> {
     await this.#store.load()
-    void this.#record()
+    const { overview } = this.#o
+    this.#record(overview.latest)
+    overview.onSample = (sample) => this.#record(sample)
     this.#isLoaded = true
   }
 
@@ -99,12 +102,9 @@ export class NodeStatus implements Part {
     return standing.leads() ? 'leader' : 'follower'
   }
 
-  async #record(): Promise<void> {
-    const { overview, disk } = this.#o
-    for await (const sample of overview.live(this.#stopping.signal)) {
-      const { totalBytes, freeBytes } = disk.space
-      this.#store.add({ ...sample, diskUsedBytes: totalBytes > 0 ? totalBytes - freeBytes : null })
-    }
+  #record(sample: LiveSample): void {
+    const { totalBytes, freeBytes } = this.#o.disk.space
+    this.#store.add({ ...sample, diskUsedBytes: totalBytes > 0 ? totalBytes - freeBytes : null })
   }
 
   async #save(): Promise<void> {

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { hostOf } from '@holdfast/api/contract/domain'
 import type { LocalApi } from '@holdfast/api/contract/local'
-import type { Alert, LiveSample, StatusView } from '@holdfast/api/contract/overview'
+import type { CurrentStatus, LiveSample, StatusView } from '@holdfast/api/contract/overview'
 import type { Config } from '../../../config/config.ts'
 import type { Authority } from '../../../data/authority.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
@@ -54,10 +54,10 @@ export interface OverviewOptions {
 export class Overview {
   readonly pace: PaceMeter
   readonly loads: Loads
+  onSample: (sample: LiveSample) => void = () => {}
   private readonly o: OverviewOptions
   private readonly startedAt: number
   private readonly history: LiveSample[] = []
-  private readonly listeners = new Set<() => void>()
   private readonly loop = monitorEventLoopDelay({ resolution: 20 })
   readonly jobs = [new Job({ name: 'load-samples', everyMs: sampleMs, run: () => this.record() })]
   private last = { messages: 0, commands: 0, deliveries: 0, cpu: process.cpuUsage(), at: performance.now() }
@@ -79,12 +79,11 @@ export class Overview {
     this.pace.look()
     this.history.push(this.sample())
     if (this.history.length > historySamples) this.history.shift()
-    for (const listener of this.listeners) listener()
+    this.onSample(this.latest)
   }
 
   stop(): void {
     this.loop.disable()
-    for (const listener of this.listeners) listener()
   }
 
   get latest(): LiveSample {
@@ -150,22 +149,12 @@ export class Overview {
     }
   }
 
-  /** One sample a second until the signal aborts; a slow reader skips to the newest. */
-  async *live(signal: AbortSignal): AsyncGenerator<LiveSample & { alerts: Alert[] }> {
-    let wake: () => void = () => {}
-    const listener = () => wake()
-    this.listeners.add(listener)
-    signal.addEventListener('abort', listener)
-    try {
-      while (!signal.aborted) {
-        yield { ...this.latest, alerts: this.o.alerts.list() }
-        await new Promise<void>((resolve) => {
-          wake = resolve
-        })
-      }
-    } finally {
-      this.listeners.delete(listener)
-      signal.removeEventListener('abort', listener)
+  current(): CurrentStatus {
+    const { folder, alerts } = this.o
+    return {
+      nodeName: folder.identity.nodeName,
+      alerts: alerts.list(),
+      peopleOnline: this.latest.peopleOnline,
     }
   }
 
