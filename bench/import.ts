@@ -1,9 +1,9 @@
 // `npm run bench -- import`: time and peak memory of imports of several sizes, and the latency of live messages meanwhile.
-import { openAsBlob } from 'node:fs'
+import { createReadStream, openAsBlob } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { type ImportCalls, uploadExport } from '@holdfast/api/client/upload-export'
+import { createImport } from '@holdfast/api/client/create-import'
 import { type ImportView, isImportRunning } from '@holdfast/api/contract/imports'
 import { writeLargeExport } from '../apps/node/test/import/export-builder.ts'
 import { runMeasured } from './driver/run-measured.ts'
@@ -24,22 +24,14 @@ const liveWindowMs = 4000
 
 const options = parseArgs({ options: { sizes: { type: 'string', default: '100000,1000000' } } }).values
 
-const callsOf = (client: TrpcClient) =>
-  ({
-    imports: {
-      create: { mutate: (input: object) => client.mutate('imports.create', input) },
-      upload: { mutate: (input: object) => client.mutate('imports.upload', input) },
-      status: { query: (input: object) => client.query('imports.status', input) },
-    },
-  }) as ImportCalls
-
 /** @returns the seconds from the beginning of the upload until each step had ended */
 async function importFile(admin: TrpcClient, path: string, messages: number) {
   const startedAt = performance.now()
   const seconds = () => (performance.now() - startedAt) / 1000
   const blob = await openAsBlob(path)
-  const file = { name: 'export.jsonl', size: blob.size, lastModified: 0, slice: blob.slice.bind(blob) }
-  const { id } = await uploadExport(callsOf(admin), file)
+  const create = { mutate: (input: object) => admin.mutate<ImportView>('imports.create', input) }
+  const { id } = await createImport({ imports: { create } }, new File([blob], 'export.jsonl'))
+  await admin.upload(createReadStream(path), { purpose: 'imports', uploadId: id, size: blob.size })
   const uploaded = seconds()
   let read = uploaded
   let view = await admin.mutate<ImportView>('imports.start', { id })

@@ -1,5 +1,6 @@
 import { Agent, request } from 'node:https'
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { Content, UploadOptions } from '@holdfast/api/client/upload'
 import { BenchError } from './bench-error.ts'
 import { loopback } from './network.ts'
 
@@ -33,6 +34,20 @@ export class TrpcClient implements Disposable {
   query<Result>(path: string, input?: object): Promise<Result> {
     const query = input === undefined ? '' : `?input=${encodeURIComponent(JSON.stringify(input))}`
     return this.#call('GET', `/trpc/${path}${query}`)
+  }
+
+  /** Uploads with tus, as the `holdfast` command does. */
+  async upload(
+    content: Content,
+    options: Pick<UploadOptions, 'purpose' | 'uploadId' | 'size'>,
+  ): Promise<void> {
+    const [{ upload }, { uploadStack }] = await Promise.all([
+      import('@holdfast/api/client/upload'),
+      import('@holdfast/api/client/node-files'),
+    ])
+    const httpStack = uploadStack((await this.#exchange('GET', '/ca.pem')).text)
+    const session = this.#token !== undefined && { token: this.#token }
+    await upload(content, { urls: [`https://${loopback}:${this.#port}`], httpStack, ...session, ...options })
   }
 
   /** Whether a plain GET is answered with 200. */

@@ -42,23 +42,30 @@ test(
       await expect(status).toHaveText('Cancelled')
     })
 
-    await test.step('an upload is paused, and continues after a lost part', async () => {
-      const paused = Promise.withResolvers<void>()
+    await test.step('an upload resumes after a broken connection, and after a pause', async () => {
+      const firstBytes = 512 * 1024
       const offsets: number[] = []
-      await page.route('**/trpc/imports.upload', async (route) => {
-        if (offsets.push(route.request().postDataJSON().offset) === 2) return route.abort()
-        await paused.promise
-        await route.continue()
+      await page.route('**/files/uploads/imports/*', async (route) => {
+        const request = route.request()
+        if (request.method() !== 'PATCH') return route.continue()
+        const attempt = offsets.push(Number(request.headers()['upload-offset']))
+        // The connection breaks after the first bytes, and the second attempt hangs until the upload is paused.
+        if (attempt === 1) {
+          await route.fetch({
+            postData: readFileSync(path).subarray(0, firstBytes),
+            headers: { ...(await request.allHeaders()), 'content-length': String(firstBytes) },
+          })
+          await route.abort()
+        } else if (attempt > 2) await route.continue()
       })
       await input.setInputFiles(path)
-      await expect.poll(() => offsets).toEqual([0])
+      await expect.poll(() => offsets).toEqual([0, firstBytes])
       await click('Pause upload')
-      paused.resolve()
       await expect(status).toHaveText('Upload incomplete')
       await expect(main.getByText('512 KB of')).toBeVisible()
       await click('Continue upload')
       await expect(status).toHaveText('Uploaded')
-      expect(offsets).toEqual([0, 524_288, 524_288, 1_048_576])
+      expect(offsets).toEqual([0, firstBytes, firstBytes])
     })
 
     await test.step('the dry run shows counts and the report', async () => {

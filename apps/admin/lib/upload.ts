@@ -1,19 +1,23 @@
-import { type SendPart, uploadInParts } from '@holdfast/api/client/upload-parts'
-import { uploadChunkBytes } from '@holdfast/api/contract/uploads'
+import { UnreachableError } from '@holdfast/api/client/errors'
+import type { UploadOptions } from '@holdfast/api/client/upload'
+import { TRPCClientError } from '@trpc/client'
+import { provingKey } from './auth/browser-proof.ts'
+import { nodeAccess } from './failover/current-node.ts'
+import { uploadStack } from './failover/upload-stack.ts'
 
-/** Base64 in pieces that fit an argument list; a multiple of 3, so that pieces join without padding. */
-const encodeStepBytes = 24_576
+type Options = Pick<UploadOptions, 'purpose' | 'uploadId' | 'setupCode' | 'signal' | 'onProgress'>
 
-export async function base64(blob: Blob): Promise<string> {
-  const bytes = new Uint8Array(await blob.arrayBuffer())
-  let text = ''
-  for (let at = 0; at < bytes.length; at += encodeStepBytes)
-    text += btoa(String.fromCharCode(...bytes.subarray(at, at + encodeStepBytes)))
-  return text
-}
-
-/** Sends a file that a person chose to the node that served this page. */
-export function uploadFile(file: Blob, send: SendPart, onSent: (bytes: number) => void): Promise<void> {
-  const part = (offset: number) => base64(file.slice(offset, offset + uploadChunkBytes))
-  return uploadInParts({ size: file.size, part }, send, { onSent })
+/** Uploads an export, an update bundle or a backup to the page's current node. */
+export async function uploadFile(file: File, options: Options): Promise<void> {
+  // The library loads on demand, because the first page of a new node imports this module.
+  const { upload } = await import('@holdfast/api/client/upload')
+  const { url, ...credentials } = await nodeAccess(
+    options.setupCode === undefined ? await provingKey() : null,
+  )
+  try {
+    await upload(file, { urls: [url], httpStack: uploadStack, name: file.name, ...credentials, ...options })
+  } catch (error) {
+    // The page then treats it like any call that got no response.
+    throw error instanceof UnreachableError ? TRPCClientError.from(error) : error
+  }
 }

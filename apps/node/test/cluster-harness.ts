@@ -45,7 +45,7 @@ export const nameOf = ({ dataDir }: TestNode): string => basename(dataDir)
 export class TestNodes implements AsyncDisposable {
   readonly nodes: TestNode[]
   /** The token of the owner: good at every node, also when the one that made it has left. */
-  private readonly ownerToken: string
+  readonly ownerToken: string
   private readonly apis = new Map<TestNode, Api>()
   private readonly ports = new Map<TestNode, Ports>()
   private readonly folder: string

@@ -12,6 +12,8 @@ import { createApi } from '@holdfast/api/client/api'
 import type { Client, ClientOptions } from '@holdfast/api/client/client'
 import type { DeviceKey } from '@holdfast/api/client/device-key'
 import { connectNode } from '@holdfast/api/client/node'
+import { uploadStack } from '@holdfast/api/client/node-files'
+import { type UploadOptions, upload } from '@holdfast/api/client/upload'
 import type { LoginResult } from '@holdfast/api/contract/auth'
 import type { DiscoverySettings } from '@holdfast/api/contract/discovery'
 import type { StatusView } from '@holdfast/api/contract/overview'
@@ -156,6 +158,15 @@ export class TestNode implements AsyncDisposable {
     )
     this.#ca = ca.body
     if (options.signInOwner) this.#owner = await this.signIn(ownerName)
+  }
+
+  /** Uploads an export, an update bundle or a backup with the client library; by default as the owner, if there is one. */
+  upload(
+    content: Buffer,
+    options: Partial<UploadOptions> & Required<Pick<UploadOptions, 'purpose'>>,
+  ): Promise<string> {
+    const session = this.#owner && { token: this.#owner.token }
+    return upload(content, { urls: [this.url], httpStack: uploadStack(this.ca), ...session, ...options })
   }
 
   /** A caller from a loopback address of its own, so that limits per address meet each test by itself. */

@@ -12,7 +12,7 @@ export interface Answer {
 export interface CallOptions {
   method?: string
   headers?: Record<string, string>
-  body?: string
+  body?: string | Buffer<ArrayBuffer>
   /** For fetching the CA itself. */
   trustNobody?: boolean
 }

@@ -1,14 +1,17 @@
 /** Asks the node of this machine over HTTPS on loopback, trusting its own CA and no other. */
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
+import type { IncomingHttpHeaders } from 'node:http'
 import { isErrorCode } from '@holdfast/api/client/errors'
 import type { ErrorCode } from '@holdfast/api/contract/errors'
+import { setupCodeHeader } from '@holdfast/api/contract/upload-receiver'
 import * as z from 'zod'
 import { trustPaths } from '../trust/files.ts'
 import { answeringAuthority, askOwnNode, isRelayFolder } from '../trust/own-node.ts'
 import type { AppliancePaths } from './paths.ts'
 
 const timeoutMs = 5_000
+const uploadTimeoutMs = 120_000
 const notListening = 'the service is starting or stopped'
 const maxAnswerBytes = 256 * 1024
 /** The appliance serves HTTPS where browsers look for it; set in the unit's drop-in. */
@@ -26,7 +29,15 @@ export class LocalNodeError extends Error {
 
 export interface LocalAnswer {
   status: number
+  headers: IncomingHttpHeaders
   body: string
+}
+
+interface LocalRequest {
+  method: string
+  timeoutMs: number
+  headers?: Record<string, string | number>
+  body?: string | Buffer
 }
 
 /** Whether the node serves; else why not. */
@@ -83,6 +94,7 @@ export class LocalNode {
     const { status, body } = await this.#send(`/trpc/${procedure}`, {
       method: 'POST',
       timeoutMs: patienceMs,
+      headers: { 'content-type': 'application/json' },
       body: JSON.stringify(input),
     })
     const answer = JSON.parse(body)
@@ -91,7 +103,39 @@ export class LocalNode {
     throw new LocalNodeError(isErrorCode(data?.holdfast) ? data.holdfast : 'internal', String(message))
   }
 
-  #send(path: string, how: { method: string; timeoutMs: number; body?: string }): Promise<LocalAnswer> {
+  /**
+   * Uploads a backup to a node that is not set up, with tus. The client library cannot be used, because it would refuse the node's
+   * certificate while the clock is wrong.
+   * @throws LocalNodeError when it is refused; the system's error when nothing answers in time
+   */
+  async uploadBackup(setupCode: string, size: number, parts: AsyncIterable<Buffer>): Promise<void> {
+    const send = async (
+      method: string,
+      path: string,
+      own: LocalRequest['headers'],
+      body: Buffer = Buffer.of(),
+    ) => {
+      const headers = { 'tus-resumable': '1.0.0', [setupCodeHeader]: setupCode, ...own }
+      const answer = await this.#send(path, { method, timeoutMs: uploadTimeoutMs, headers, body })
+      if (answer.status < 300) return answer
+      const code = answer.headers['holdfast-error']
+      throw new LocalNodeError(isErrorCode(code) ? code : 'internal', answer.body.trim())
+    }
+    const { location = '' } = (await send('POST', '/files/uploads/restore', { 'upload-length': size }))
+      .headers
+    let offset = 0
+    for await (const part of parts) {
+      await send(
+        'PATCH',
+        location,
+        { 'content-type': 'application/offset+octet-stream', 'upload-offset': offset },
+        part,
+      )
+      offset += part.length
+    }
+  }
+
+  #send(path: string, how: LocalRequest): Promise<LocalAnswer> {
     const ca = this.authority()?.toString()
     return new Promise((resolve, reject) => {
       if (ca === undefined) return reject(new Error('the node has no certificates yet'))
@@ -101,7 +145,7 @@ export class LocalNode {
         port: this.#port,
         path,
         method: how.method,
-        headers: how.body === undefined ? {} : { 'content-type': 'application/json' },
+        headers: how.headers ?? {},
         timeout: how.timeoutMs,
       }
       const call = askOwnNode(ca, options, how.body)
@@ -113,7 +157,9 @@ export class LocalNode {
           if (body.length > maxAnswerBytes) response.destroy(new Error('the response is too large'))
         })
         response.on('error', reject)
-        response.on('end', () => resolve({ status: response.statusCode ?? 0, body }))
+        response.on('end', () =>
+          resolve({ status: response.statusCode ?? 0, headers: response.headers, body }),
+        )
       })
       call.on('timeout', () => call.destroy(new Error('the node is not responding')))
       call.on('error', reject)

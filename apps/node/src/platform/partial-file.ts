@@ -20,7 +20,7 @@ export function bytesOf(path: string): number {
  */
 export async function appendPart(
   path: string,
-  { offset, bytes, what }: { offset: number; bytes: Buffer; what: string },
+  { offset, bytes, what }: { offset: number; bytes: Uint8Array; what: string },
 ): Promise<number> {
   const there = bytesOf(path)
   if (there !== offset)

@@ -20,7 +20,7 @@ export const answeringAuthority = (dataFolder: string): string =>
  * node with a wrong clock can still report that and be corrected. Nothing is sent before the certificate is checked.
  * @param ca PEM
  */
-export function askOwnNode(ca: string, options: RequestOptions, body?: string): ClientRequest {
+export function askOwnNode(ca: string, options: RequestOptions, body?: string | Buffer): ClientRequest {
   // There is no agent, because a reused connection would skip the check.
   const call = request({ ...options, ca, rejectUnauthorized: false, agent: false })
   call.once('socket', (socket) => {

@@ -116,6 +116,17 @@ export class FixtureNode implements AsyncDisposable {
     return body
   }
 
+  /** Sends the whole content of a tus upload. @throws Error unless the status is 204 */
+  async upload(token: string, path: string, content: Buffer<ArrayBuffer>): Promise<void> {
+    const headers = {
+      authorization: `Bearer ${token}`,
+      'content-type': 'application/offset+octet-stream',
+      'upload-offset': '0',
+    }
+    const { status, body } = await this.#request(path, { method: 'PATCH', headers, body: content })
+    if (status !== 204) throw new Error(`${path} answered ${status}: ${body}`)
+  }
+
   /** Posts JSON without a session. @throws Error unless the status is 200 */
   async post(path: string, value: object): Promise<void> {
     const headers = { 'content-type': 'application/json' }

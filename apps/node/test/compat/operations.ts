@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import { type ImportView, isImportRunning } from '@holdfast/api/contract/imports'
+import { supports } from '../../src/state/feature-gates.ts'
 import { eventually } from '../harness.ts'
 import type { RawClient } from '../raw-client.ts'
 import type { FixtureNode } from './fixture-node.ts'
@@ -45,7 +46,7 @@ export async function initialState(node: FixtureNode, token: string) {
   }
 }
 
-/** Imports a Mattermost export that fits into 1 upload part. */
+/** Imports a small Mattermost export, also at a release that takes it through a procedure instead of tus. */
 export async function importExport(node: FixtureNode, token: string, path: string): Promise<ImportView> {
   const data = readFileSync(path)
   const fingerprint = createHash('sha256').update(data).digest('hex')
@@ -54,7 +55,10 @@ export async function importExport(node: FixtureNode, token: string, path: strin
     size: data.length,
     fingerprint,
   })
-  await node.mutate(token, 'imports.upload', { id, offset: 0, data: data.toString('base64') })
+  const { version } = await node.query<{ version: string }>(token, 'setup.state')
+  if (supports(version, 'tusUploads')) {
+    await node.upload(token, `/files/uploads/imports/${id}`, data)
+  } else await node.mutate(token, 'imports.upload', { id, offset: 0, data: data.toString('base64') })
   await node.mutate(token, 'imports.start', { id, matchPeople: true, source: 'plant' })
   return eventually('the end of the import', async () => {
     const view = await node.query<ImportView>(token, 'imports.status', { id })

@@ -1,6 +1,14 @@
 /** A cluster of the latest release's real nodes is updated to this version, one node at a time, under writes. */
+import { randomBytes } from 'node:crypto'
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { createImport } from '@holdfast/api/client/create-import'
+import { NodeList } from '@holdfast/api/client/node-list'
 import { describe, expect, test } from 'vitest'
+import { TransferLine } from '../../src/cli/transfer-line.ts'
+import { uploadFile } from '../../src/cli/upload-file.ts'
 import { version } from '../../src/platform/version.ts'
 import { startCluster } from '../cluster-harness.ts'
 import { bodiesAt } from '../edge-harness.ts'
@@ -86,6 +94,27 @@ describe(`from ${release.version}`, () => {
           .toEqual(Array.from({ length: updated + 1 }, (_, n) => `Unanswered ${n}`))
     }
 
+    /** This release's command uploads to nodes of both releases, and an export reaches the member that holds its import. */
+    const useUploads = async () => {
+      using folder = mkdtempDisposableSync(join(tmpdir(), 'holdfast-upload-'))
+      using line = new TransferLine('upload')
+      const [path, content] = [join(folder.path, 'upload'), randomBytes(1_200_000)]
+      writeFileSync(path, content)
+      for (const [index, node] of nodes.entries()) {
+        const api = cluster.api(node)
+        const access = { urls: new NodeList([node.url]), ca: node.ca, token: cluster.ownerToken }
+        const remote = { api, access, at: () => api }
+        await uploadFile(remote, { purpose: 'siteUpdates', path, size: content.length, line })
+        expect(readFileSync(join(node.dataDir, 'updates/site-upload/upload.raucb')).equals(content)).toBe(
+          true,
+        )
+        const holder = cluster.api(nodes.at(index - 1) ?? node)
+        const begun = await createImport(holder, new File([content], 'export.zip', { lastModified: index }))
+        await uploadFile(remote, { purpose: 'imports', path, size: content.length, begun, line })
+        expect(await holder.imports.status.query({ id: begun.id })).toMatchObject({ state: 'uploaded' })
+      }
+    }
+
     await expectWritable(0)
     await useAlarms(0)
     for (const [index, node] of nodes.entries()) {
@@ -93,6 +122,7 @@ describe(`from ${release.version}`, () => {
       await node.restart()
       await expectWritable(index + 1)
       await useAlarms(index + 1)
+      if (index === 0) await useUploads()
     }
     isWriting = false
     await writing

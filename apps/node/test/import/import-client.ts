@@ -1,25 +1,29 @@
 /** Runs imports through the API, and reads their result from a node's database. */
-import { openAsBlob, statSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import type { Api } from '@holdfast/api/client/api'
-import { type ExportFile, uploadExport } from '@holdfast/api/client/upload-export'
+import { createImport } from '@holdfast/api/client/create-import'
 import { type ImportStart, type ImportView, isImportRunning } from '@holdfast/api/contract/imports'
 import Database from 'better-sqlite3'
 import { eventually, type TestNode } from '../harness.ts'
 
-export async function exportFile(path: string): Promise<ExportFile> {
-  const blob = await openAsBlob(path)
-  const slice = (start: number, end: number) => blob.slice(start, end)
-  return { name: basename(path), size: blob.size, lastModified: statSync(path).mtimeMs, slice }
+export const exportFile = (path: string, content = readFileSync(path)): File =>
+  new File([content], basename(path), { lastModified: statSync(path).mtimeMs })
+
+/** As the owner. @returns the import's ID */
+export async function uploadExport(node: TestNode, file: File): Promise<string> {
+  const { id } = await createImport(node.owner.api, file)
+  await node.upload(Buffer.from(await file.arrayBuffer()), { purpose: 'imports', uploadId: id })
+  return id
 }
 
 export async function startImport(
-  api: Api,
+  node: TestNode,
   path: string,
   options: Partial<ImportStart> = {},
 ): Promise<string> {
-  const { id } = await uploadExport(api, await exportFile(path))
-  await api.imports.start.mutate({ id, ...options })
+  const id = await uploadExport(node, exportFile(path))
+  await node.owner.api.imports.start.mutate({ id, ...options })
   return id
 }
 
@@ -29,8 +33,8 @@ export const importEnded = (api: Api, id: string): Promise<ImportView> =>
     return !isImportRunning(view.state) && view
   })
 
-export const importFile = async (api: Api, path: string, options: Partial<ImportStart> = {}) =>
-  importEnded(api, await startImport(api, path, options))
+export const importFile = async (node: TestNode, path: string, options: Partial<ImportStart> = {}) =>
+  importEnded(node.owner.api, await startImport(node, path, options))
 
 export async function reportLines(api: Api, { id }: ImportView): Promise<string[]> {
   const { rows } = await api.imports.report.query({ id })

@@ -2,8 +2,12 @@
 import { randomBytes } from 'node:crypto'
 import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { Readable } from 'node:stream'
+import { setupCodeHeader } from '@holdfast/api/contract/upload-receiver'
 import { expect, test } from 'vitest'
 import { restoredFolder } from '../../src/data/install-restored.ts'
+import { LocalNode } from '../../src/machine/local-node.ts'
+import { appliancePaths } from '../../src/machine/paths.ts'
 import { newRecoveryKey, type RecoveryKey } from '../../src/services/operations/backup/recovery-key.ts'
 import { ask, upload } from '../file-client.ts'
 import { eventually, ownerName, startNode } from '../harness.ts'
@@ -60,11 +64,23 @@ test('a backup leaves its node by download, and comes back in the set-up of a ne
     const { restore, setup } = node.api()
     const code = node.setupCode ?? ''
     const size = backup.length
-    const give = (bytes: Buffer) =>
-      restore.upload.mutate({ code, size, offset: 0, data: bytes.toString('base64') })
-    const part = { size, offset: 0, data: 'AAAA' }
-    await expect(restore.upload.mutate({ ...part, code: 'AAAA-AAAA' })).rejects.toThrow('code is wrong')
-    await expect(restore.upload.mutate({ ...part, code, size: 2 ** 47 })).rejects.toThrow('Use a larger disk')
+    const give = (bytes: Buffer) => node.upload(bytes, { purpose: 'restore', setupCode: code })
+    await expect(node.upload(backup, { purpose: 'restore', setupCode: 'AAAA-AAAA' })).rejects.toThrow(
+      'code is wrong',
+    )
+    await expect(node.upload(backup, { purpose: 'restore' })).rejects.toThrow('code is wrong')
+    for (const purpose of ['updates', 'siteUpdates', 'imports'] as const)
+      await expect(node.upload(backup, { purpose, setupCode: code })).rejects.toThrow('Sign in first')
+    const create = (length: number, own = {}, body = '') =>
+      node.http().call('/files/uploads/restore', {
+        method: 'POST',
+        headers: { [setupCodeHeader]: code, 'upload-length': String(length), ...own },
+        body,
+      })
+    expect((await create(2 ** 47)).body).toContain('Use a larger disk')
+    expect((await create(2 ** 49)).status).toBe(413)
+    expect((await create(3, { 'content-type': 'application/offset+octet-stream' }, 'more')).status).toBe(413)
+    expect((await create(3, { origin: 'https://other.example' })).status).toBe(403)
 
     // Damaged on its way: its ends are well, the rest is not.
     await give(Buffer.concat([backup.subarray(0, 5000), Buffer.alloc(1000), backup.subarray(6000)]))
@@ -72,7 +88,9 @@ test('a backup leaves its node by download, and comes back in the set-up of a ne
     const failure = await eventually('its end', async () => (await restore.progress.mutate({ code })).failure)
     expect(failure).toBe('The backup is damaged: its SHA-256 differs. Use another copy of it.')
 
-    await give(backup)
+    // As root hands over a backup from a USB stick.
+    const local = new LocalNode({ ...appliancePaths(), node: dataDir }, node.port)
+    await local.uploadBackup(code, size, Readable.from([backup.subarray(0, 1000), backup.subarray(1000)]))
     const facts = { facility: 'Testbed', nodeName: 'node1', bytes: size, signed: true }
     expect(await restore.look.mutate({ code })).toMatchObject(facts)
     const another = (await newRecoveryKey()).secret

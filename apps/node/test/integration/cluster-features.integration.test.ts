@@ -5,8 +5,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { createApi } from '@holdfast/api/client/api'
+import { createImport } from '@holdfast/api/client/create-import'
 import { createNodeFetch } from '@holdfast/api/client/node'
-import { uploadExport } from '@holdfast/api/client/upload-export'
 import type { EdgeView } from '@holdfast/api/contract/edges'
 import { newCodeSecret } from '@holdfast/api/contract/factors'
 import { openDatabase } from '@holdfast/db'
@@ -45,10 +45,11 @@ test('one member holds the upload of an import, the others forward calls, and al
   const builder = new ExportBuilder().team().channel('ops').user(ownerName, ['ops']).user('ola', ['ops'])
   builder.post('ops', 'ola', 'plan', { attachments: [{ path: 'plan.txt' }] }).file('plan.txt', 'the plan')
   for (let number = 0; number < 3000; number++) builder.post('ops', 'ola', `${number} ${'x'.repeat(200)}`)
-  const file = await exportFile(await builder.writeZip(join(folder.path, 'export.zip'), { compress: false }))
-  const signal = AbortSignal.abort()
-  await expect(uploadExport(cluster.api(second), file, { signal })).rejects.toThrow()
-  const { id, node } = await uploadExport(cluster.api(third), file)
+  const file = exportFile(await builder.writeZip(join(folder.path, 'export.zip'), { compress: false }))
+  await createImport(cluster.api(second), file)
+  const { id, node } = await createImport(cluster.api(third), file)
+  const content = Buffer.from(await file.arrayBuffer())
+  await third.upload(content, { purpose: 'imports', uploadId: id, token: cluster.ownerToken })
   expect(node).toBe('node2')
   await cluster.api(first).imports.start.mutate({ id, matchPeople: true })
   const done = await importEnded(cluster.api(third), id)

@@ -1,11 +1,10 @@
 /** Imports on a real node. The tests share the node, so each uses its own names. */
 import { randomBytes } from 'node:crypto'
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { createImport } from '@holdfast/api/client/create-import'
 import { exportMessages } from '@holdfast/api/client/export-messages'
-import { uploadExport } from '@holdfast/api/client/upload-export'
-import { uploadChunkBytes } from '@holdfast/api/contract/uploads'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { runCommand } from '../command.ts'
 import { bodiesAt, startEdge } from '../edge-harness.ts'
@@ -19,6 +18,7 @@ import {
   queryNode,
   reportLines,
   startImport,
+  uploadExport,
 } from '../import/import-client.ts'
 import { sharedNode } from '../shared-facility.ts'
 
@@ -60,10 +60,10 @@ test('every kind of content arrives as the dry run says, notifies nobody, and is
     .file('leak.png', photo)
     .writeZip(join(folder, 'all.zip'))
   const before = messageCount()
-  const planned = await importFile(api, path, { dryRun: true, matchPeople: true })
+  const planned = await importFile(node, path, { dryRun: true, matchPeople: true })
   expect([planned.state, planned.error, messageCount()]).toEqual(['planned', null, before])
   const plannedReport = await reportLines(api, planned)
-  const done = await importFile(api, path, { matchPeople: true })
+  const done = await importFile(node, path, { matchPeople: true })
   expect(done).toMatchObject({ id: planned.id, state: 'done', hasUpload: false, counts: planned.counts })
   expect(Object.entries(done.counts ?? {}).map(([kind, { added }]) => `${added} ${kind}`)).toEqual([
     ...['2 people', '2 channels', '2 directConversations', '4 memberships'],
@@ -111,7 +111,7 @@ test('every kind of content arrives as the dry run says, notifies nobody, and is
   ])
 
   // The match is remembered, although the option is missing now.
-  const repeated = await importFile(api, path)
+  const repeated = await importFile(node, path)
   expect(Object.values(repeated.counts ?? {}).map(({ added }) => added)).toEqual(Array(8).fill(0))
   expect(repeated.counts?.messages.existing).toBe(6)
   expect(await entriesOf(ann, 'pumps')).toEqual(entries)
@@ -125,7 +125,7 @@ test('taken names are replaced, and existing people and channels gain nothing', 
   const builder = new ExportBuilder().team().channel('board', { type: 'P' })
   builder.user('dee', ['board'], { roles: 'system_admin system_user' }).user('dee-2', ['board'])
   const path = await builder.post('board', 'dee-2', 'ask @dee.').writeJsonl(join(folder, 'taken.jsonl'))
-  const done = await importFile(api, path)
+  const done = await importFile(node, path)
   expect(await reportLines(api, done)).toEqual(
     expect.arrayContaining([
       expect.stringMatching(/^changed user dee: Imported as dee-3,/),
@@ -138,7 +138,7 @@ test('taken names are replaced, and existing people and channels gain nothing', 
   expect(queryNode(node, "SELECT role, passwordHash FROM person WHERE name = 'dee-3'")).toEqual([
     ['member', null],
   ])
-  const other = await importFile(api, path, { dryRun: true, source: 'another server' })
+  const other = await importFile(node, path, { dryRun: true, source: 'another server' })
   expect(other.counts).toMatchObject({ people: { added: 2 }, channels: { added: 1 }, messages: { added: 1 } })
   // Otherwise a later `holdfast import cancel` finds 2 unfinished imports.
   await api.imports.cancel.mutate({ id: other.id })
@@ -146,13 +146,12 @@ test('taken names are replaced, and existing people and channels gain nothing', 
 
 test('a newer export adds only its new posts, behind the live ones, also at an edge node', async () => {
   const { node } = shared
-  const { api } = node.owner
   const [eli, fay] = [await node.newPerson({ name: 'eli' }), await node.newPerson({ name: 'fay' })]
   await using edge = await startEdge(node)
   const remote = await edge.node.signIn('fay')
   const builder = new ExportBuilder().team().channel('yard').user('eli', ['yard']).user('fay', ['yard'])
   builder.post('yard', 'eli', 'first')
-  await importFile(api, await builder.writeJsonl(join(folder, 'older.jsonl')), { matchPeople: true })
+  await importFile(node, await builder.writeJsonl(join(folder, 'older.jsonl')), { matchPeople: true })
   await eli.api.messages.post.mutate({ channel: 'yard', text: 'live' })
   builder.user('gus', ['yard']).post('yard', 'gus', 'second')
   const done = await importFile(
@@ -175,7 +174,7 @@ test('a newer export adds only its new posts, behind the live ones, also at an e
 
   const edited = join(folder, 'edited.jsonl')
   writeFileSync(edited, builder.jsonl().replace('"first"', '"corrected"'))
-  expect((await importFile(api, edited)).messages).toMatchObject({ added: 0, existing: 2 })
+  expect((await importFile(node, edited)).messages).toMatchObject({ added: 0, existing: 2 })
   await eventually('the edit in the replica', async () =>
     (await bodiesAt(edge.node, remote, first?.channel ?? ''))[0]?.includes('corrected'),
   )
@@ -200,7 +199,7 @@ test('the dry run names what retention and the file rules exclude', async () => 
     .file('tool.exe', 'MZ')
     .writeZip(join(folder, 'retention.zip'))
   for (const dryRun of [true, false]) {
-    const view = await importFile(api, path, { dryRun })
+    const view = await importFile(node, path, { dryRun })
     expect(view.counts).toMatchObject({ messages: { added: 1 }, files: { added: 0 } })
     expect(view.warnings).toEqual([expect.stringContaining('retention would delete them at once: 1.')])
     expect((await reportLines(api, view)).join('\n')).toMatch(/tool\.exe.*type exe are not allowed/)
@@ -210,15 +209,16 @@ test('the dry run names what retention and the file rules exclude', async () => 
 test('a truncated file changes nothing, and only owners import', async () => {
   const { node } = shared
   const builder = new ExportBuilder().team().channel('cut').user('ida', ['cut']).post('cut', 'ida', 'whole')
-  const whole = await exportFile(await builder.writeZip(join(folder, 'cut.zip')))
-  const { id } = await uploadExport(node.owner.api, { ...whole, size: whole.size - 40 })
+  const path = await builder.writeZip(join(folder, 'cut.zip'))
+  const whole = readFileSync(path)
+  const id = await uploadExport(node, exportFile(path, whole.subarray(0, -40)))
   await node.owner.api.imports.start.mutate({ id })
   expect(await importEnded(node.owner.api, id)).toMatchObject({ state: 'failed', hasUpload: false })
   expect(queryNode(node, "SELECT 1 FROM person WHERE name = 'ida'")).toEqual([])
-  const { api } = await node.newPerson({ role: 'security' })
+  const { api, token } = await node.newPerson({ role: 'security' })
   for (const call of [
-    () => uploadExport(api, whole),
-    () => api.imports.upload.mutate({ id, offset: 0, data: 'AAAA' }),
+    () => createImport(api, exportFile(path)),
+    () => node.upload(whole, { purpose: 'imports', uploadId: id, token }),
     () => api.imports.start.mutate({ id, dryRun: true }),
     () => api.imports.list.query(),
     () => api.imports.report.query({ id }),
@@ -284,12 +284,21 @@ test('an interrupted upload, a cancellation and a kill lose and double nothing',
   const { api } = node.owner
   const messages = 15_000
   const path = await writeLargeExport(join(folder, 'large.jsonl'), { messages, people: 10, channels: 4 })
-  const file = await exportFile(path)
-  const stop = new AbortController()
-  const onProgress = (bytes: number) => void (bytes > 0 && stop.abort())
-  await expect(uploadExport(api, file, { signal: stop.signal, onProgress })).rejects.toThrow()
+  const { id } = await createImport(api, exportFile(path))
+  const patch = (offset: number, body: string) =>
+    node.http().call(`/files/uploads/imports/${id}`, {
+      method: 'PATCH',
+      headers: {
+        authorization: `Bearer ${node.owner.token}`,
+        'content-type': 'application/offset+octet-stream',
+        'upload-offset': String(offset),
+      },
+      body,
+    })
+  expect((await patch(0, readFileSync(path, 'utf8').slice(0, 20))).status).toBe(204)
+  expect((await patch(21, 'a gap')).status).toBe(409)
   const [partial] = await api.imports.list.query()
-  expect(partial).toMatchObject({ state: 'uploading', uploadedBytes: uploadChunkBytes })
+  expect(partial).toMatchObject({ state: 'uploading', uploadedBytes: 20 })
   await expect(api.imports.start.mutate({ id: partial?.id ?? '' })).rejects.toThrow('upload is incomplete')
   const stored = () => Number(queryNode(node, 'SELECT count(*) FROM message WHERE kind = 0').flat()[0])
   const progressed = async (from: number) => {
@@ -297,7 +306,7 @@ test('an interrupted upload, a cancellation and a kill lose and double nothing',
     while (stored() <= from) await new Promise((resolve) => setTimeout(resolve, 10))
   }
 
-  const first = await startImport(api, path)
+  const first = await startImport(node, path)
   expect(first).toBe(partial?.id)
   // The first kill interrupts the reading of the export.
   await node.kill('SIGKILL')
@@ -314,7 +323,7 @@ test('an interrupted upload, a cancellation and a kill lose and double nothing',
       reasons: [{ code: 'stopped', count: messages - beforeCancel }],
     },
   })
-  const second = await startImport(api, path)
+  const second = await startImport(node, path)
   await progressed(beforeCancel)
   await node.kill('SIGKILL')
   expect(stored()).toBeLessThan(messages)

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { type ClientFrameType, clientFrames } from '@holdfast/api/contract/frames'
 import { allowed, policy, type Role, roles } from '@holdfast/api/contract/policy'
+import { uploadPurposes } from '@holdfast/api/contract/uploads'
 import { appRouter } from '@holdfast/api/router'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { appliancePaths } from '../../src/machine/paths.ts'
@@ -37,6 +38,8 @@ const files = {
   'profiles.picture': { path: `/pictures/${'0'.repeat(32)}`, method: 'GET' },
   'files.upload': { path: `/files/uploads/f_${'0'.repeat(20)}`, method: 'HEAD' },
 }
+/** Uploads for a purpose, which the policy table and then the service check. */
+const uploads = Object.entries(uploadPurposes).map(([purpose, { action }]) => ({ purpose, action }))
 const frameTypes = Object.keys(clientFrames) as ClientFrameType[]
 const refusedRoles = (action: string) => roles.filter((role) => !allowed(action, role))
 const isPublic = (action: string) => allowed(action, null)
@@ -94,6 +97,7 @@ test('the policy table has a row for every procedure and frame, and no others', 
     ...procedures.map(({ path }) => path),
     ...frameTypes.map((type) => `frame.${type}`),
     ...Object.keys(files),
+    ...uploads.map(({ action }) => action),
   ]
   expect(Object.keys(policy).toSorted()).toEqual(actions.toSorted())
   expect(procedures.length).toBeGreaterThan(50)
@@ -126,6 +130,21 @@ describe('procedures over HTTP', () => {
 })
 
 describe('files', () => {
+  test.each(uploads)('$action is for its roles alone', async ({ purpose, action }) => {
+    const codeFor = async (token?: string) => {
+      const headers = token === undefined ? {} : { authorization: `Bearer ${token}` }
+      return (await http.call(`/files/uploads/${purpose}/none`, { method: 'HEAD', headers })).headers[
+        'holdfast-error'
+      ]
+    }
+    expect(await codeFor()).toBe(isPublic(action) ? 'already-set-up' : 'unauthenticated')
+    for (const role of roles)
+      expect([role, (await codeFor(people.get(role)?.token)) === 'forbidden']).toEqual([
+        role,
+        !allowed(action, role),
+      ])
+  })
+
   test.each(Object.entries(files))('%s is for its roles alone', async (action, { path, method }) => {
     const get = async (headers: Record<string, string>) => (await http.call(path, { method, headers })).status
     expect(await get({})).toBe(401)

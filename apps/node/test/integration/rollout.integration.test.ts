@@ -21,7 +21,6 @@ import { kb, patience, receives, staffAt, storedAt } from './site-update-steps.t
 
 const minutes = (n: number) => n * 60_000
 const pollMs = 50
-const chunkBytes = 512 * 1024
 
 let workshop: BundleWorkshop
 let home: string
@@ -54,11 +53,7 @@ afterAll(async () => {
 async function check(node: TestNode, version: string) {
   const { updates } = cluster.api(node)
   const whole = readFileSync(workshop.path(`${version}.raucb`))
-  for (let offset = 0; offset < whole.length; offset += chunkBytes)
-    await updates.upload.mutate({
-      offset,
-      data: whole.subarray(offset, offset + chunkBytes).toString('base64'),
-    })
+  await node.upload(whole, { purpose: 'updates', token: cluster.ownerToken })
   const { id, findings } = await checkBundle(updates)
   return { id, stops: findings.filter(({ level }) => level === 'stop' || level === 'confirm') }
 }
@@ -134,7 +129,7 @@ test('a transfer to a site continues at another member, which has its own copy',
   const { id, node } = edge
   let api = cluster.api(first)
   const staff = staffAt(bundle, () => api)
-  await staff.store()
+  await staff.store(first, cluster.ownerToken)
   for (const member of cluster.nodes)
     await expect.poll(() => storedAt(member), patience).toEqual(storedAt(first))
   await staff.fileQuota(id, 500)

@@ -13,7 +13,7 @@ import { DebianMachine } from '../debian-machine.ts'
 import { bodiesAt, startEdge } from '../edge-harness.ts'
 import { ownerName, startNode } from '../harness.ts'
 import { terminal } from '../terminal.ts'
-import { copyAt, kb, patience, receives, staffAt, storedAt, upload } from './site-update-steps.ts'
+import { copyAt, kb, patience, receives, staffAt, storedAt } from './site-update-steps.ts'
 
 const guardMs = 400_000
 
@@ -61,7 +61,7 @@ test('the core installs first, then updates an edge node and a relay from the co
   for (const machine of machines) stack.defer(() => machine.stop())
   const staff = staffAt(bundle, () => core.owner.api)
   const { updates } = core.owner.api
-  await upload(bundle, (part) => updates.upload.mutate(part))
+  await core.upload(readFileSync(bundle), { purpose: 'updates' })
   await updates.install.mutate({ id: (await checkBundle(updates)).id })
   await expect.poll(() => machines[0]?.phases.at(-1), patience).toBe('confirmed 0.2.0')
   for (const { id } of [edge, relay])
@@ -104,7 +104,7 @@ test.each([
     const { id, node, line } = site
     const staff = staffAt(bundle, () => core.owner.api)
     const [writer, reader] = [await core.connect(anna), await node.connect(await node.signIn('anna'))]
-    await staff.store()
+    await staff.store(core)
     await staff.fileQuota(id, 1000)
     line.bytesPerSecond = 8000
     await staff.send(id)
@@ -159,7 +159,7 @@ test('a damaged transfer and a rollback raise an alert, and queued messages surv
   const alertWith = (text: string) =>
     expect.poll(staff.alerts, patience).toMatchObject([{ message: expect.stringContaining(text) }])
 
-  await staff.store()
+  await staff.store(core)
   await expect(install(false)).rejects.toThrow('pier: It has no bundle that is ready to install.')
   const stored = join(core.dataDir, 'updates/for-sites', storedAt(core)[0] ?? '')
   writeFileSync(stored, readFileSync(stored).fill(0, 100_000, 100_100))
@@ -167,7 +167,7 @@ test('a damaged transfer and a rollback raise an alert, and queued messages surv
   const atSite = (await node.signIn(ownerName)).api
   expect(await atSite.siteUpdates.list.query()).toMatchObject({ bundle: { version: '0.2.0' } })
   await alertWith('The update of pier to 0.2.0 failed: The bundle arrived damaged')
-  await staff.store()
+  await staff.store(core)
   await staff.send(id)
   await staff.reaches(id, 'ready')
   await expect.poll(staff.alerts, patience).toEqual([])

@@ -13,6 +13,8 @@ import {
 } from 'tus-js-client'
 import { HoldfastError, isTransient } from '../contract/errors.ts'
 import { limits } from '../contract/limits.ts'
+import { setupCodeHeader } from '../contract/upload-receiver.ts'
+import type { UploadPurpose } from '../contract/uploads.ts'
 import type { DeviceKey } from './device-key.ts'
 import { ConnectionStoppedError, isErrorCode, passes, UnreachableError } from './errors.ts'
 import { NodeList } from './node-list.ts'
@@ -24,9 +26,16 @@ export interface UploadOptions {
   /** The session token. Without one, the browser's session cookie is used. */
   token?: string
   deviceKey?: DeviceKey
-  name: string
-  /** Media type, such as `image/jpeg`. */
-  type: string
+  /** What the file is for, if it is not an attachment. */
+  purpose?: UploadPurpose
+  /** The ID of an upload that a procedure has created, and that every node continues. It is kept when `signal` aborts. */
+  uploadId?: string
+  /** Replaces the session for the purpose `restore`. */
+  setupCode?: string
+  /** An attachment needs it. */
+  name?: string
+  /** An attachment's media type, such as `image/jpeg`. */
+  type?: string
   /** The file id of a thumbnail that was uploaded earlier. */
   preview?: string
   /** The size in bytes. Required if it cannot be determined from the content, as with a stream. */
@@ -89,7 +98,10 @@ export async function upload(content: Content, options: UploadOptions): Promise<
   for (;;) {
     const node = nodes.best
     try {
-      const known = [...begun].findLast((address) => address.startsWith(`${node}/`))
+      const known =
+        options.uploadId === undefined
+          ? [...begun].findLast((address) => address.startsWith(`${node}/`))
+          : `${endpointAt(node, options)}/${options.uploadId}`
       const id = await uploadTo(node, content, { ...sized, begun: known, onBegun, onProgress }, partBytes)
       nodes.answered(node)
       return id
@@ -108,6 +120,9 @@ export async function upload(content: Content, options: UploadOptions): Promise<
     }
   }
 }
+
+const endpointAt = (node: string, { purpose }: UploadOptions): string =>
+  `${node}/files/uploads${purpose === undefined ? '' : `/${purpose}`}`
 
 const bytesOf = (content: Content, size?: number): number => {
   if (size !== undefined) return size
@@ -164,10 +179,11 @@ function uploadTo(
   partBytes: number,
 ): Promise<string> {
   const { token, deviceKey, name, type, preview, size, signal, begun, httpStack } = options
-  const { onProgress, onBreak, onBegun } = options
+  const { onProgress, onBreak, onBegun, uploadId, setupCode } = options
   const requests = httpStack ?? new DefaultHttpStack({})
   const sign = async (request: HttpRequest) => {
     if (token !== undefined) request.setHeader('Authorization', `${deviceKey ? 'DPoP' : 'Bearer'} ${token}`)
+    if (setupCode !== undefined) request.setHeader(setupCodeHeader, encodeURIComponent(setupCode))
     if (deviceKey === undefined) return
     const { origin, pathname } = new URL(request.getURL())
     const proof = {
@@ -199,7 +215,7 @@ function uploadTo(
   })
   const end = () => {
     // A paused upload is kept only if the caller knows its URL, and so can resume it.
-    const isKept = signal?.reason === 'paused' && running.url === known
+    const isKept = uploadId !== undefined || (signal?.reason === 'paused' && running.url === known)
     void running.abort(!isKept).catch(() => {})
   }
   /** Deletes the partial upload, which is useless once the source has changed. */
@@ -211,8 +227,8 @@ function uploadTo(
   // An interrupted creation request cannot be resumed, so only small files are sent with it. Larger ones follow in a second request.
   const isWhole = bytesOf(content, size) <= Math.min(limits.wholeFileBytes, partBytes)
   const running = new Upload(content, {
-    endpoint: `${node}/files/uploads`,
-    metadata: { filename: name, filetype: type, ...(preview === undefined ? {} : { preview }) },
+    endpoint: endpointAt(node, options),
+    metadata: { filename: name ?? '', filetype: type ?? '', ...(preview === undefined ? {} : { preview }) },
     retryDelays: retryDelaysMs,
     chunkSize: partBytes,
     // Only this page or process tracks the upload; nothing about it is written to the browser's storage.
@@ -246,7 +262,8 @@ function uploadTo(
     onShouldRetry: (error) => {
       const refusal = refusalOf(error)
       // After a broken connection the node may still be writing the earlier request, and responds with `conflict`.
-      const isTried = refusal === null || isTransient(refusal.code) || refusal.code === 'conflict'
+      const isOverlap = refusal?.code === 'conflict' && error.originalRequest.getMethod() !== 'POST'
+      const isTried = refusal === null || isTransient(refusal.code) || isOverlap
       const cause = refusal === null || refusal.code === 'conflict' ? undefined : refusal
       if (isTried) onBreak?.(cause?.message, cause)
       return isTried

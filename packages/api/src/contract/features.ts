@@ -23,6 +23,8 @@ export const features = {
   delegatedSpool: '0.6.0',
   /** The state machine makes a forward's quote, and keeps it current. */
   forwards: '0.6.0',
+  /** Imports and update bundles are uploaded with tus. */
+  tusUploads: '0.6.0',
 } as const
 
 export type Feature = keyof typeof features

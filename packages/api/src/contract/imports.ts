@@ -2,7 +2,7 @@
 import * as z from 'zod'
 import type { Caller, Page } from './calls.ts'
 import { lineSchema } from './names.ts'
-import { uploadPart } from './uploads.ts'
+import type { ReceivesUploads } from './upload-receiver.ts'
 
 export const importLimits = {
   /** Of one export. Free disk space is the practical limit. */
@@ -31,12 +31,6 @@ export const importCreate = z.object({
   fingerprint: z.string().regex(/^[0-9a-f]{64}$/),
 })
 export type ImportCreate = z.output<typeof importCreate>
-
-export const importUpload = importRef.extend({
-  offset: z.int().min(0).max(importLimits.fileBytes),
-  data: uploadPart,
-})
-export type ImportUpload = z.output<typeof importUpload>
 
 export const importStart = importRef.extend({
   /** Plans and reports, but changes nothing. The upload is kept for the real run. */
@@ -166,11 +160,9 @@ export const importReportRowSchema = z.object({
 })
 export type ImportReportRow = z.infer<typeof importReportRowSchema>
 
-export interface ImportsApi {
-  /** Begins an upload, or returns the import that already holds all or part of this file. */
+export interface ImportsApi extends ReceivesUploads {
+  /** Begins an upload, or returns the import that already holds all or part of this file. Its ID is also the upload's. */
   create(input: ImportCreate, caller: Caller): Promise<ImportView>
-  /** Appends a part. A part that has already arrived is ignored. @returns the bytes received so far */
-  upload(input: ImportUpload): Promise<{ bytes: number }>
   /** Starts the job and returns at once. The job continues by itself after a restart of the node. */
   start(input: ImportStart, caller: Caller): Promise<ImportView>
   status(input: ImportRef): Promise<ImportView>

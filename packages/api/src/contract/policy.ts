@@ -154,7 +154,7 @@ export const policy = {
   // Only what the caller sent, or may delete as a message.
   'files.remove': { who: talkers, result: 'talks' },
   'files.renewKey': { who: ['owner', 'operator'], result: 'keys' },
-  // Requests at /files/, not procedures.
+  // Requests at /files/, not procedures. So are the other areas' `upload` (uploads.ts).
   'files.upload': { who: talkers, result: 'talks' },
   'files.download': { who: talkers, result: 'talks' },
   // Names only of files that the caller may read.

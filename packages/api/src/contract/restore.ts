@@ -2,25 +2,15 @@
 import * as z from 'zod'
 import type { BackupContent, BackupFile } from './backups.ts'
 import type { Origin } from './calls.ts'
-import { uploadPart } from './uploads.ts'
+import type { ReceivesUploads } from './upload-receiver.ts'
 
 /** Bytes of a backup that a node takes: more than its disk can have. */
-const mostBackupBytes = 2 ** 48
+export const maxBackupBytes = 2 ** 48
 const restoreCode = z.string().max(32)
 
 /** A call about a restore on a node that is not set up; the code is the one on its console. */
 export const restoreCodeInput = z.object({ code: restoreCode })
 export type RestoreCode = z.output<typeof restoreCodeInput>
-
-export const restoreUpload = z.object({
-  code: restoreCode,
-  /** Bytes of the whole file. */
-  size: z.int().min(1).max(mostBackupBytes),
-  /** Where these bytes belong; 0 begins a new upload. */
-  offset: z.int().min(0).max(mostBackupBytes),
-  data: uploadPart,
-})
-export type RestoreUpload = z.output<typeof restoreUpload>
 
 export const restoreTake = z.object({
   code: restoreCode,
@@ -69,9 +59,7 @@ export interface RestoreProgress {
 }
 
 /** Restores a backup on a node that is not set up; each call brings the set-up code. */
-export interface RestoreApi {
-  /** Takes a part of the file; 0 begins a new upload. */
-  upload(value: RestoreUpload, origin: Origin): Promise<{ bytes: number }>
+export interface RestoreApi extends ReceivesUploads {
   /** The backups on the sticks that are plugged in; null: this machine reads no sticks. */
   sticks(value: RestoreCode, origin: Origin): Promise<StickBackupView[] | null>
   /** Begins to copy a backup from a stick; `progress` tells when it is here. */

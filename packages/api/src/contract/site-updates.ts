@@ -1,7 +1,8 @@
 /** Updates of sites, which here means edge nodes and relays: inputs, views, and the service behind the procedures. */
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
-import type { UpdateStatusView, UpdateUpload } from './updates.ts'
+import type { UpdateStatusView } from './updates.ts'
+import type { ReceivesUploads } from './upload-receiver.ts'
 
 /** An installation request that has not reached its site by then expires, so that no site restarts at an unplanned time. */
 export const installRequestMinutes = 10
@@ -91,10 +92,8 @@ export const cancellableStates: readonly SiteUpdateState[] = [
   'failed',
 ]
 
-export interface SiteUpdatesApi {
+export interface SiteUpdatesApi extends ReceivesUploads {
   list(): SiteUpdatesView
-  /** @returns the number of bytes received so far */
-  upload(value: UpdateUpload): Promise<{ bytes: number }>
   /** Verifies the upload and stores it for the sites. @returns null while the verification runs: call again */
   check(caller: Caller): Promise<SiteBundleView | null>
   send(value: SiteSend, caller: Caller): Promise<void>

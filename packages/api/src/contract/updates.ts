@@ -1,20 +1,13 @@
 /** Updates of the machine that a node runs on: inputs, views, and the service behind the procedures. */
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
-import { uploadPart } from './uploads.ts'
+import type { ReceivesUploads } from './upload-receiver.ts'
 
 /** Largest bundle: the image of a slot twice over. */
 export const maxBundleBytes = 1024 * 1024 * 1024
 
 /** After so long an update of a cluster that waits for a node stops by itself. */
 export const rolloutPatienceMinutes = 20
-
-export const updateUpload = z.object({
-  /** Where the bytes belong; 0 begins a new upload. */
-  offset: z.int().min(0).max(maxBundleBytes),
-  data: uploadPart,
-})
-export type UpdateUpload = z.infer<typeof updateUpload>
 
 export const updateInstall = z.object({
   /** SHA-256 of the bundle that was checked, so that what is installed is what was shown. */
@@ -91,10 +84,8 @@ export interface UpdateCheckView {
   findings: UpdateFindingView[]
 }
 
-export interface UpdatesApi {
+export interface UpdatesApi extends ReceivesUploads {
   status(): UpdateStatusView
-  /** @returns bytes there are now */
-  upload(value: UpdateUpload, caller: Caller): Promise<{ bytes: number }>
   /** Checks what was uploaded, and the machine. @returns null while it is not done: ask again */
   check(caller: Caller): Promise<UpdateCheckView | null>
   /** Installs the bundle that was uploaded and checked: on this machine, or in a cluster on all machines, one after the other. */

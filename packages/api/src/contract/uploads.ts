@@ -1,10 +1,16 @@
-/** Files that come in parts. */
-import * as z from 'zod'
+/** Uploads that are not attachments. They use tus at `/files/uploads/PURPOSE`. */
+import { importLimits } from './imports.ts'
+import type { Action } from './policy.ts'
+import { maxBackupBytes } from './restore.ts'
+import { maxBundleBytes } from './updates.ts'
 
-/** Bytes of a file in one call; in base64 with its frame they stay below the bound of a request's body. */
-export const uploadChunkBytes = 512 * 1024
+/** A purpose has the name of the API's area that receives the file. Any other purpose is refused. */
+export const uploadPurposes = {
+  imports: { action: 'imports.upload', maxBytes: importLimits.fileBytes },
+  updates: { action: 'updates.upload', maxBytes: maxBundleBytes },
+  siteUpdates: { action: 'siteUpdates.upload', maxBytes: maxBundleBytes },
+  restore: { action: 'restore.upload', maxBytes: maxBackupBytes },
+} as const satisfies Record<string, { action: Action; maxBytes: number }>
+export type UploadPurpose = keyof typeof uploadPurposes
 
-export const uploadPart = z
-  .base64()
-  .min(1)
-  .max(Math.ceil(uploadChunkBytes / 3) * 4)
+export const isUploadPurpose = (name: string): name is UploadPurpose => Object.hasOwn(uploadPurposes, name)

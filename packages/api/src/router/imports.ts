@@ -1,11 +1,10 @@
-import { importCreate, importRef, importReportQuery, importStart, importUpload } from '../contract/imports.ts'
+import { importCreate, importRef, importReportQuery, importStart } from '../contract/imports.ts'
 import { procedure, router } from './trpc.ts'
 
 export const imports = router({
   create: procedure
     .input(importCreate)
     .mutation(({ ctx, input }) => ctx.services.imports.create(input, ctx.caller)),
-  upload: procedure.input(importUpload).mutation(({ ctx, input }) => ctx.services.imports.upload(input)),
   start: procedure
     .input(importStart)
     .mutation(({ ctx, input }) => ctx.services.imports.start(input, ctx.caller)),

@@ -1,11 +1,8 @@
-import { restoreBegin, restoreCodeInput, restoreTake, restoreUpload } from '../contract/restore.ts'
+import { restoreBegin, restoreCodeInput, restoreTake } from '../contract/restore.ts'
 import { open, router } from './trpc.ts'
 
 /** All are mutations, because a query would put the set-up code into an address. */
 export const restore = router({
-  upload: open
-    .input(restoreUpload)
-    .mutation(({ ctx, input }) => ctx.services.restore.upload(input, ctx.origin)),
   sticks: open
     .input(restoreCodeInput)
     .mutation(({ ctx, input }) => ctx.services.restore.sticks(input, ctx.origin)),

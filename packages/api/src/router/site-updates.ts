@@ -1,10 +1,8 @@
 import { siteInstall, siteSelection, siteSend } from '../contract/site-updates.ts'
-import { updateUpload } from '../contract/updates.ts'
 import { procedure, router } from './trpc.ts'
 
 export const siteUpdates = router({
   list: procedure.query(({ ctx }) => ctx.services.siteUpdates.list()),
-  upload: procedure.input(updateUpload).mutation(({ ctx, input }) => ctx.services.siteUpdates.upload(input)),
   check: procedure.mutation(({ ctx }) => ctx.services.siteUpdates.check(ctx.caller)),
   send: procedure
     .input(siteSend)

@@ -1,7 +1,6 @@
 'use client'
 
-import { UnreachableError } from '@holdfast/api/client/errors'
-import { type ImportCalls, uploadExport } from '@holdfast/api/client/upload-export'
+import { createImport } from '@holdfast/api/client/create-import'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ImportView } from '@holdfast/api/contract/imports'
 import { t } from '@lingui/core/macro'
@@ -11,38 +10,26 @@ import { useEffect, useRef, useState } from 'react'
 import { useUnloadWarning } from '../../../components/dialogs/unsaved-changes.ts'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { api } from '../../../lib/api.ts'
-import { failureOf } from '../../../lib/errors.ts'
 import { formatBytes } from '../../../lib/format.ts'
-
-/** `uploadExport` repeats a part after an `UnreachableError`, which the browser's client does not throw. */
-const calls: ImportCalls = {
-  imports: {
-    create: api.imports.create,
-    status: api.imports.status,
-    upload: {
-      mutate: (part) =>
-        api.imports.upload.mutate(part).catch((cause: unknown) => {
-          const { code, text } = failureOf(cause)
-          throw code === 'unreachable' ? new UnreachableError(text, { cause }) : cause
-        }),
-    },
-  },
-}
+import { uploadFile } from '../../../lib/upload.ts'
 
 /** @returns the import, which is still `uploading` if `signal` paused the upload */
 async function send(file: File, signal: AbortSignal, onSent: (bytes: number) => void): Promise<ImportView> {
   if (file.size === 0) throw new HoldfastError('bad-request', t`The file is empty.`)
-  let id = ''
-  const onProgress = (bytes: number, importId: string) => {
-    id = importId
-    onSent(bytes)
-  }
+  const view = await createImport(api, file)
+  if (view.state !== 'uploading') return view
+  onSent(view.uploadedBytes)
   try {
-    return await uploadExport(calls, file, { signal, onProgress })
+    await uploadFile(file, {
+      purpose: 'imports',
+      uploadId: view.id,
+      signal,
+      onProgress: (bytes) => onSent(bytes),
+    })
   } catch (error) {
-    if (signal.aborted && id !== '') return api.imports.status.query({ id })
-    throw error instanceof UnreachableError ? error.cause : error
+    if (!signal.aborted) throw error
   }
+  return api.imports.status.query({ id: view.id })
 }
 
 interface ExportUploadProps {

@@ -1,7 +1,6 @@
 import { pictureBytes, type TopologyPicture } from '@holdfast/api/contract/topology'
 import { t } from '@lingui/core/macro'
 import { drawSmaller } from '../../../lib/pictures/pictures.ts'
-import { base64 } from '../../../lib/upload.ts'
 
 /** From the best on, until one is small enough. */
 const tries = [
@@ -24,4 +23,15 @@ export async function planPicture(file: Blob): Promise<TopologyPicture> {
       return { type: 'image/jpeg', data: await base64(picture), width, height }
   }
   throw new Error(t`This image is too large. Choose a smaller part of the plan.`)
+}
+
+/** Base64 in pieces that fit an argument list; a multiple of 3, so that pieces join without padding. */
+const encodeStepBytes = 24_576
+
+async function base64(blob: Blob): Promise<string> {
+  const bytes = new Uint8Array(await blob.arrayBuffer())
+  let text = ''
+  for (let at = 0; at < bytes.length; at += encodeStepBytes)
+    text += btoa(String.fromCharCode(...bytes.subarray(at, at + encodeStepBytes)))
+  return text
 }

@@ -28,8 +28,7 @@ export function SetupBackupStep({ draft, onDraft }: StepProps) {
   const [sent, setSent] = useState(0)
   const upload = useMutation({
     mutationFn: async (backup: File) => {
-      const { size } = backup
-      await uploadFile(backup, (part) => api.restore.upload.mutate({ code, size, ...part }), setSent)
+      await uploadFile(backup, { purpose: 'restore', setupCode: code, onProgress: (bytes) => setSent(bytes) })
       return await api.restore.look.mutate({ code })
     },
   })

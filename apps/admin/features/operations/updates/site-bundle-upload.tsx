@@ -17,7 +17,7 @@ export function SiteBundleUpload() {
   const [sentBytes, setSentBytes] = useState(0)
   const upload = useMutation({
     mutationFn: async (bundle: File) => {
-      await uploadFile(bundle, (part) => api.siteUpdates.upload.mutate(part), setSentBytes)
+      await uploadFile(bundle, { purpose: 'siteUpdates', onProgress: (bytes) => setSentBytes(bytes) })
       await checkBundle(api.siteUpdates)
     },
     onSuccess: () => setFile(null),

@@ -28,7 +28,7 @@ export function UpdateInstaller({ isRequested, nodes }: { isRequested: boolean; 
   const [isPauseAllowed, setPauseAllowed] = useState(false)
   const upload = useMutation({
     mutationFn: async (bundle: File): Promise<UpdateCheckView> => {
-      await uploadFile(bundle, (part) => api.updates.upload.mutate(part), setSent)
+      await uploadFile(bundle, { purpose: 'updates', onProgress: (bytes) => setSent(bytes) })
       return await checkBundle(api.updates)
     },
     onSettled: () => queryClient.invalidateQueries(trpc.updates.status.pathFilter()),

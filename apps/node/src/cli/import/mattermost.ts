@@ -1,16 +1,17 @@
 /** `holdfast import mattermost`: uploads an export, starts the job on the node and follows it. */
-import { open } from 'node:fs/promises'
+import { openAsBlob, type Stats } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Api } from '@holdfast/api/client/api'
+import { createImport } from '@holdfast/api/client/create-import'
 import { passes } from '@holdfast/api/client/errors'
-import { type ExportFile, uploadExport } from '@holdfast/api/client/upload-export'
 import { type ImportView, importLimits, importStart, isImportRunning } from '@holdfast/api/contract/imports'
 import type { Command } from 'commander'
 import { CommandError, exitCodes, UsageError } from '../errors.ts'
 import { rawPath, readableFile, uploadName } from '../messages/local-file.ts'
 import { note, print, printJson, redraw } from '../output.ts'
-import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
+import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { TransferLine } from '../transfer-line.ts'
+import { uploadFile } from '../upload-file.ts'
 import { printResult, reportLine, stateText } from './import-text.ts'
 
 interface MattermostFlags extends RemoteFlags {
@@ -44,10 +45,11 @@ async function importExport(path: string, flags: MattermostFlags): Promise<void>
   const parsed = importStart.omit({ id: true }).safeParse(flags)
   if (!parsed.success) throw new UsageError('--source takes one line of at most 64 characters.')
   const { dryRun, matchPeople, source } = parsed.data
-  await using file = await openExport(path)
+  const file = await readableFile(path)
+  if (file.size === 0) throw new CommandError(`${path} is empty.`)
   await using remote = await openRemote(flags)
   const { api } = remote
-  let view = await upload(api, file)
+  let view = await upload(remote, path, file)
   const isSameJob = view.dryRun === dryRun && view.matchPeople === matchPeople && view.source === source
   if (!(isImportRunning(view.state) && isSameJob))
     view = await api.imports.start.mutate({ id: view.id, ...parsed.data })
@@ -60,29 +62,17 @@ async function importExport(path: string, flags: MattermostFlags): Promise<void>
   else print('To see its progress, run: holdfast import list')
 }
 
-async function openExport(path: string): Promise<ExportFile & AsyncDisposable> {
-  const { size, mtimeMs } = await readableFile(path)
-  if (size === 0) throw new CommandError(`${path} is empty.`)
-  const handle = await open(rawPath(path))
-  const read = async (start: number, end: number): Promise<ArrayBuffer> => {
-    const { buffer, bytesRead } = await handle.read(new Uint8Array(end - start), 0, end - start, start)
-    const now = await handle.stat()
-    if (bytesRead < end - start || now.size !== size || now.mtimeMs !== mtimeMs)
-      throw new CommandError(`${path} changed during the upload. Import it when it is complete.`)
-    return buffer.buffer
-  }
-  return {
-    name: uploadName(path),
-    size,
-    lastModified: mtimeMs,
-    slice: (start, end) => ({ arrayBuffer: () => read(start, end) }),
-    [Symbol.asyncDispose]: () => handle.close(),
-  }
-}
-
-async function upload(api: Api, file: ExportFile): Promise<ImportView> {
-  using line = new TransferLine(`uploading ${file.name}`)
-  return await uploadExport(api, file, { onProgress: (bytes) => line.at(bytes, file.size) })
+async function upload(remote: Remote, path: string, { size, mtimeMs }: Stats): Promise<ImportView> {
+  const [name, source] = [uploadName(path), rawPath(path)]
+  const file = new File([await openAsBlob(source)], name, { lastModified: mtimeMs })
+  const begun = await createImport(remote.api, file)
+  if (begun.state !== 'uploading') return begun
+  using line = new TransferLine(`uploading ${name}`)
+  await uploadFile(remote, { purpose: 'imports', path: source, size, begun, line })
+  const now = await readableFile(path)
+  if (now.size !== size || now.mtimeMs !== mtimeMs)
+    throw new CommandError(`${path} changed during the upload. Import it when it is complete.`)
+  return await remote.api.imports.status.query({ id: begun.id })
 }
 
 /** Polls until the job ends. A terminal shows one line of progress; a log gets one line per step. */

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { checkBundle } from '@holdfast/api/client/check-bundle'
 import { HoldfastError } from '@holdfast/api/contract/errors'
-import type { RolloutView, UpdateStatusView, UpdateUpload } from '@holdfast/api/contract/updates'
+import type { RolloutView, UpdateStatusView } from '@holdfast/api/contract/updates'
 import type { Command } from 'commander'
 import { CommandError, exitCodes } from '../errors.ts'
 import { note, print, printJson } from '../output.ts'
@@ -34,10 +34,18 @@ export function stopClusterCommand(): Command {
 
 async function updateCluster(file: string, flags: Flags): Promise<void> {
   await using remote = await openRemote(flags)
-  const { updates, checked } = await uploadBundle(file, {
-    choose: () => nodeToUse(remote),
-    use: async ({ updates }) => ({ updates, checked: await checkBundle(updates) }),
-  })
+  if ((await remote.api.updates.status.query()).nodes < 2)
+    throw new CommandError(
+      'This is a single node: run holdfast update install on its machine, or use the browser.',
+    )
+  const { updates, checked } = await uploadBundle(
+    remote,
+    { purpose: 'updates', path: file },
+    async ({ updates }) => ({
+      updates,
+      checked: await checkBundle(updates),
+    }),
+  )
   const { id, version, findings } = checked
   for (const finding of findings) if (!flags.json) showFinding(finding)
   const allowPause = flags.allowPause === true
@@ -46,20 +54,6 @@ async function updateCluster(file: string, flags: Flags): Promise<void> {
   await updates.install.mutate({ id, again: flags.again === true, allowPause })
   if (!flags.json) print(`Installing Holdfast ${version} on all nodes, one at a time.`)
   await follow(remote, flags)
-}
-
-/** One that answers. The bundle goes there in parts: the next node of the list must not get the rest of them. */
-async function nodeToUse({ api, at }: Remote) {
-  const { nodes } = await api.updates.status.query()
-  if (nodes < 2)
-    throw new CommandError(
-      'This is a single node: run holdfast update install on its machine, or use the browser.',
-    )
-  const { members } = await api.cluster.status.query()
-  const url = members.find(({ self }) => self)?.url
-  if (url == null) throw new CommandError('The node did not report its address. Try again.')
-  const { updates } = at(url)
-  return { node: url, updates, send: (part: UpdateUpload) => updates.upload.mutate(part) }
 }
 
 async function follow({ api }: Remote, flags: Flags): Promise<void> {

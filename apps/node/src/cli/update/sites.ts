@@ -3,7 +3,6 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { checkBundle } from '@holdfast/api/client/check-bundle'
 import { passes } from '@holdfast/api/client/errors'
 import { cancellableStates, type SiteUpdateState, type SiteView } from '@holdfast/api/contract/site-updates'
-import type { UpdateUpload } from '@holdfast/api/contract/updates'
 import { Command } from 'commander'
 import { CommandError, exitCodes } from '../errors.ts'
 import { bytes, note, print, printJson, printRows } from '../output.ts'
@@ -64,25 +63,12 @@ async function list(flags: Flags): Promise<void> {
 
 async function upload(file: string, flags: Flags): Promise<void> {
   await using remote = await openRemote(flags)
-  const stored = await uploadBundle(file, {
-    choose: () => nodeToUse(remote),
-    use: ({ siteUpdates }) => checkBundle(siteUpdates),
-  })
+  const stored = await uploadBundle(remote, { purpose: 'siteUpdates', path: file }, ({ siteUpdates }) =>
+    checkBundle(siteUpdates),
+  )
   if (flags.json) printJson(stored)
   else
     print(`The core stores Holdfast ${stored.version} for the sites. Next: holdfast update sites send --all`)
-}
-
-/** All parts must reach the same member of a cluster. */
-async function nodeToUse({ api, at }: Remote) {
-  const { members } = await api.cluster.status.query()
-  const url = members.length > 1 ? members.find(({ self }) => self)?.url : null
-  const { siteUpdates } = url == null ? api : at(url)
-  return {
-    node: url ?? 'the core',
-    siteUpdates,
-    send: (part: UpdateUpload) => siteUpdates.upload.mutate(part),
-  }
 }
 
 async function send(names: string[], flags: Flags): Promise<void> {

@@ -1,48 +1,43 @@
 /** Sends a bundle to one node, which gives it to the others. */
 import { basename } from 'node:path'
+import type { Api } from '@holdfast/api/client/api'
 import { passes } from '@holdfast/api/client/errors'
-import { type SendPart, uploadInParts } from '@holdfast/api/client/upload-parts'
-import { uploadChunkBytes } from '@holdfast/api/contract/uploads'
 import { openBundle } from '../../machine/bundle/bundle-file.ts'
+import { CommandError } from '../errors.ts'
+import type { Remote } from '../remote.ts'
 import { TransferLine } from '../transfer-line.ts'
+import { uploadFile } from '../upload-file.ts'
 
 /** Nodes that are tried. */
 const attempts = 4
 
-export interface Receiver {
-  /** Its address. */
-  node: string
-  send: SendPart
-}
-
 /**
- * A node that goes away and stays away is left: at the next one the upload begins again, and a line says so.
- * @param choose a node that answers
+ * If the node stays unreachable, the upload restarts at the next one, and a line says so.
  * @param use what follows the upload at the same node
  */
-export async function uploadBundle<To extends Receiver, T>(
-  file: string,
-  { choose, use, againMs }: { choose: () => Promise<To>; use: (to: To) => Promise<T>; againMs?: number },
+export async function uploadBundle<T>(
+  remote: Pick<Remote, 'api' | 'at' | 'access'>,
+  { purpose, path }: { purpose: 'updates' | 'siteUpdates'; path: string },
+  use: (api: Api) => Promise<T>,
 ): Promise<T> {
-  await using handle = await openBundle(file)
+  await using handle = await openBundle(path)
   const { size } = await handle.stat()
-  const part = async (offset: number) => {
-    const buffer = Buffer.alloc(Math.min(uploadChunkBytes, size - offset))
-    const { bytesRead } = await handle.read(buffer, 0, buffer.length, offset)
-    return buffer.toString('base64', 0, bytesRead)
-  }
-  using line = new TransferLine(basename(file))
+  if (size === 0) throw new CommandError(`${path} is empty.`)
+  using line = new TransferLine(basename(path))
   for (let left = attempts; ; left -= 1) {
-    const to = await choose()
-    line.begunAt(to.node)
+    const node = await nodeToUse(remote)
+    line.begunAt(node)
     try {
-      await uploadInParts({ size, part }, to.send, {
-        onSent: (bytes) => line.at(bytes, size),
-        ...(againMs === undefined ? {} : { againMs }),
-      })
-      return await use(to)
+      await uploadFile(remote, { purpose, path, size, node, line })
+      return await use(remote.at(node))
     } catch (error) {
       if (!passes(error) || left === 1) throw error
     }
   }
+}
+
+/** A node that answers. In a cluster it is its own address, because a shared one could lead each request to another member. */
+async function nodeToUse({ api, access }: Pick<Remote, 'api' | 'access'>): Promise<string> {
+  const { members } = await api.cluster.status.query()
+  return (members.length > 1 && members.find(({ self }) => self)?.url) || access.urls.best
 }

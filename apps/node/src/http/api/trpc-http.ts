@@ -69,14 +69,14 @@ export async function handleTrpc(
   // During an outage too, only the caller and the body tell whether a post needs the core.
   const onward = (isLocal && dependencies.remoteCore) ?? routed
   let called: Called = { caller: null, refusal: null }
-  let maxBytes = bodyBound(null, true)
+  let maxBytes = bodyBound(null)
   let refusal: TRPCError | null = null
   try {
     const cutOff = onward === null ? dependencies.remoteCore?.refusalOf(path) : null
     const fault = refused ?? faultOf(dependencies, request, names) ?? cutOff ?? null
     if (fault === null) called = await findCaller(dependencies, request)
     if (response.closed) return
-    maxBytes = bodyBound(called.caller, dependencies.isSetUp() || !('restore' in dependencies.services))
+    maxBytes = bodyBound(called.caller)
     const bodyBytes = request.method === 'GET' ? 0 : Number(request.headers['content-length'] ?? maxBytes)
     const isTooLarge = bodyBytes > maxBytes
     admission.takeCalls(request, response, {
@@ -200,9 +200,9 @@ function faultOf(
     : new TRPCError({ code: 'UNSUPPORTED_MEDIA_TYPE', message: 'Send the call as application/json.' })
 }
 
-/** The largest body that a call may have. In the set-up nobody has a session, and a backup is uploaded. */
-function bodyBound(caller: Caller | null, isSetUp: boolean): number {
-  return caller === null && isSetUp ? shares.openBodyBytes.atOnce : limits.httpBodyBytes
+/** The largest body that a call may have. */
+function bodyBound(caller: Caller | null): number {
+  return caller === null ? shares.openBodyBytes.atOnce : limits.httpBodyBytes
 }
 
 function tooLarge(maxBytes: number): HoldfastError {

@@ -19,6 +19,7 @@ import { decodePath, onwardHeaders } from '../request.ts'
 import { answerRaw, whenOver } from '../server/answers.ts'
 import { believe, clientAddress } from '../server/client-address.ts'
 import { filesPrefix } from '../transfers/file-transfers.ts'
+import { uploadPathOf } from '../transfers/upload-targets.ts'
 import { putThrough } from './put-through.ts'
 import type { Admitted, Onward, WorkerProxy } from './upstream.ts'
 
@@ -127,7 +128,7 @@ const mixed = () =>
 
 /** The areas of the API that a request is about: one for each call. */
 function areasOf(path: string): string[] {
-  if (path.startsWith(filesPrefix)) return ['files']
+  if (path.startsWith(filesPrefix)) return [uploadPathOf(path)?.purpose ?? 'files']
   const prefix = [trpcPrefix, apiPrefix].find((each) => path.startsWith(each))
   const calls = prefix === undefined ? [] : decodePath(path.slice(prefix.length)).split(',')
   return calls.map((call) => call.split('.')[0] ?? '')

@@ -1,5 +1,5 @@
 /**
- * Files over HTTP. `/files/uploads`: resumable uploads by tus 1.0.0 (tus.io/protocols/resumable-upload) with its extensions
+ * Files over HTTP. `/files/uploads[/PURPOSE]`: resumable uploads by tus 1.0.0 (tus.io/protocols/resumable-upload) with its extensions
  * creation, creation-with-upload, checksum, expiration and termination. `/files/ID`: the content, whole or a range of it (RFC 9110,
  * section 14), and on request its digest (RFC 9530).
  */
@@ -12,7 +12,8 @@ import { TLSSocket } from 'node:tls'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { errorStatus, HoldfastError } from '@holdfast/api/contract/errors'
 import { kindOfFile } from '@holdfast/api/contract/file-types'
-import { limits } from '@holdfast/api/contract/limits'
+import { allowed } from '@holdfast/api/contract/policy'
+import { uploadPurposes } from '@holdfast/api/contract/uploads'
 import { freeBytes } from '../../platform/free-bytes.ts'
 import { everybody } from '../../services/messaging/budgets/budgets.ts'
 import { admitCaller } from '../api/trpc-context.ts'
@@ -26,9 +27,16 @@ import { answer, setErrorHeaders, whenOver } from '../server/answers.ts'
 import { inertPolicy } from '../server/headers.ts'
 import { rangeOf } from './downloads.ts'
 import { contentDisposition, isNotModified } from './file-headers.ts'
+import {
+  attachmentTarget,
+  fileIdPattern,
+  purposeTarget,
+  type UploadState,
+  type UploadTarget,
+  uploadPathOf,
+} from './upload-targets.ts'
 
 export const filesPrefix = '/files/'
-export const uploadsPath = `${filesPrefix}uploads`
 const tusVersion = '1.0.0'
 const contentType = 'application/offset+octet-stream'
 const checksums = ['sha1', 'sha256']
@@ -36,12 +44,20 @@ const checksums = ['sha1', 'sha256']
 const checksumMismatch = 460
 /** With a weight above 0 (RFC 9530, section 4). */
 const wantsSha256 = /(?:^|[\s,])sha-256=0*[1-9]/
-const sharedIdPattern = /^f_[0-9a-z]{20}$/
+
+/** Stands for the person in quotas, while a backup is uploaded without a session. */
+const setupHolder = 'set-up'
 
 interface Running {
-  caller: Caller
+  /** Null during a restore. */
+  caller: Caller | null
   request: IncomingMessage
   response: ServerResponse
+}
+
+interface Uploading extends Running {
+  holder: string
+  target: UploadTarget
 }
 
 export class FileTransfers {
@@ -56,7 +72,7 @@ export class FileTransfers {
 
   /** Cuts those whose session ended. */
   closeSessions(ended: (caller: Caller) => boolean): void {
-    for (const { caller, response } of this.#running) if (ended(caller)) response.destroy()
+    for (const { caller, response } of this.#running) if (caller && ended(caller)) response.destroy()
   }
 
   /** Whether an upload comes in over this socket, which may take longer than other requests. */
@@ -71,29 +87,34 @@ export class FileTransfers {
     path: string,
     known?: Caller,
   ): Promise<void> {
-    const isUpload = path === uploadsPath || path.startsWith(`${uploadsPath}/`)
+    const upload = uploadPathOf(path)
     response.setHeader('Cache-Control', 'no-store')
-    if (isUpload) response.setHeader('Tus-Resumable', tusVersion)
+    if (upload) response.setHeader('Tus-Resumable', tusVersion)
     let isSignedIn = false
     try {
-      const caller = await admitCaller(
-        this.#dependencies,
-        request,
-        isUpload ? 'files.upload' : 'files.download',
-        known,
-      )
+      const { purpose = null, id = null } = upload ?? {}
+      const action = purpose ? uploadPurposes[purpose].action : upload ? 'files.upload' : 'files.download'
+      const caller = allowed(action, null)
+        ? null
+        : await admitCaller(this.#dependencies, request, action, known)
+      isSignedIn = caller !== null
+      const target = purpose
+        ? purposeTarget(this.#dependencies, request, purpose)
+        : upload && caller && attachmentTarget(this.#dependencies, caller)
+      // The set-up code has been accepted.
       isSignedIn = true
+      const holder = caller?.personId ?? setupHolder
       if (known === undefined) {
-        countForPerson(request.socket, caller.personId)
-        whenOver(response, this.#dependencies.budgets.hold('transfers', caller.personId))
+        if (caller) countForPerson(request.socket, caller.personId)
+        whenOver(response, this.#dependencies.budgets.hold('transfers', holder))
       }
-      if (isUpload && isOtherVersion(request)) return refuseVersion(response)
+      if (upload && isOtherVersion(request)) return refuseVersion(response)
       const running = { caller, request, response }
       this.#running.add(running)
       try {
-        if (!isUpload) await this.#send(running, decodePath(path.slice(filesPrefix.length)))
-        else if (path === uploadsPath) await this.#create(running)
-        else await this.#inTurn(path.slice(uploadsPath.length + 1), running)
+        if (target && id === null) await this.#create({ ...running, holder, target })
+        else if (target && id !== null) await this.#inTurn(id, { ...running, holder, target })
+        else if (caller) await this.#send(running, caller, decodePath(path.slice(filesPrefix.length)))
       } finally {
         this.#running.delete(running)
       }
@@ -115,41 +136,31 @@ export class FileTransfers {
     return files
   }
 
-  async #create(running: Running): Promise<void> {
-    const { request, response, caller } = running
+  async #create(running: Uploading): Promise<void> {
+    const { request, response, target } = running
     if (request.method === 'OPTIONS') {
       response.setHeader('Tus-Version', tusVersion)
       response.setHeader('Tus-Extension', 'creation,creation-with-upload,checksum,expiration,termination')
       response.setHeader('Tus-Checksum-Algorithm', checksums.join(','))
-      response.setHeader('Tus-Max-Size', limits.fileBytes)
+      response.setHeader('Tus-Max-Size', target.maxBytes)
       return end(response, 204)
     }
     if (request.method !== 'POST') return refuseMethod(response, 'OPTIONS, POST')
     const metadata = metadataOf(request.headers['upload-metadata'])
-    const preview = metadata.get('preview')
     const content = request.headers['content-type'] === contentType ? await this.#bodyOf(running) : undefined
     if (content === null) return refuseChecksum(response)
-    const upload = await this.#files.uploads.begin(
-      {
-        size: numberOf(request, 'upload-length'),
-        name: metadata.get('filename') ?? '',
-        type: metadata.get('filetype') ?? '',
-        ...(preview !== undefined && sharedIdPattern.test(preview) && { preview }),
-      },
-      caller,
-      content,
-    )
-    response.setHeader('Location', `${uploadsPath}/${upload.id}`)
+    const upload = await target.begin(numberOf(request, 'upload-length'), metadata, content)
+    response.setHeader('Location', `${target.path}/${upload.id}`)
     if (content !== undefined) response.setHeader('Upload-Offset', upload.offset)
-    response.setHeader('Upload-Expires', new Date(upload.expiresAt).toUTCString())
+    setExpiry(response, upload)
     end(response, 201)
   }
 
   /** Requests for one upload come one after the other; a newer one ends the one before. */
-  async #inTurn(id: string, running: Running): Promise<void> {
-    const { request, caller } = running
+  async #inTurn(id: string, running: Uploading): Promise<void> {
+    const { request, holder } = running
     // Nobody ends the request of somebody else.
-    const key = `${caller.personId} ${id}`
+    const key = `${holder} ${id}`
     const before = this.#turns.get(key)
     const { promise: done, resolve } = Promise.withResolvers<void>()
     const turn = { request, done }
@@ -165,31 +176,33 @@ export class FileTransfers {
   }
 
   /** @returns null when it is not what its checksum says */
-  async #bodyOf({ request, response, caller }: Running): Promise<Readable | null> {
+  async #bodyOf({ request, response, holder }: Uploading): Promise<Readable | null> {
     if (request.headers['upload-checksum'] === undefined) return patient(request)
     const { budgets } = this.#dependencies
     const { checkedBytes } = httpBounds
     const bytes = Math.min(checkedBytes, Number(request.headers['content-length'] ?? checkedBytes))
-    whenOver(response, budgets.hold('receivedBytes', caller.personId, bytes))
+    whenOver(response, budgets.hold('receivedBytes', holder, bytes))
     whenOver(response, budgets.hold('allReceivedBytes', everybody, bytes))
     return checked(request)
   }
 
-  async #answer(id: string, running: Running): Promise<void> {
-    const { request, response, caller } = running
+  async #answer(id: string, running: Uploading): Promise<void> {
+    const { request, response, target } = running
     const { headers } = request
     // Clients in Java cannot say PATCH.
     const method = (request.method === 'POST' && headers['x-http-method-override']) || request.method
     if (method === 'DELETE') {
-      await this.#files.uploads.cancel(id, caller)
+      await target.cancel(id)
       return end(response, 204)
     }
     if (method === 'HEAD') {
-      const { offset, size, name, type, expiresAt } = await this.#files.uploads.progress(id, caller)
-      response.setHeader('Upload-Metadata', `filename ${base64(name)},filetype ${base64(type)}`)
+      const upload = await target.progress(id)
+      const { offset, size, name, type = '' } = upload
+      if (name !== undefined)
+        response.setHeader('Upload-Metadata', `filename ${base64(name)},filetype ${base64(type)}`)
       response.setHeader('Upload-Offset', offset)
       response.setHeader('Upload-Length', size)
-      response.setHeader('Upload-Expires', new Date(expiresAt).toUTCString())
+      setExpiry(response, upload)
       return end(response, 200)
     }
     if (method !== 'PATCH') return refuseMethod(response, 'DELETE, HEAD, PATCH')
@@ -198,15 +211,15 @@ export class FileTransfers {
     const from = numberOf(request, 'upload-offset')
     const body = await this.#bodyOf(running)
     if (body === null) return refuseChecksum(response)
-    const { offset, expiresAt } = await this.#files.uploads.append(id, from, body, caller)
-    response.setHeader('Upload-Offset', offset)
-    response.setHeader('Upload-Expires', new Date(expiresAt).toUTCString())
+    const upload = await target.append(id, from, body)
+    response.setHeader('Upload-Offset', upload.offset)
+    setExpiry(response, upload)
     end(response, 204)
   }
 
-  async #send({ request, response, caller }: Running, id: string): Promise<void> {
+  async #send({ request, response }: Running, caller: Caller, id: string): Promise<void> {
     if (!['GET', 'HEAD'].includes(request.method ?? '')) return refuseMethod(response, 'GET, HEAD')
-    if (!sharedIdPattern.test(id)) throw new HoldfastError('not-found', 'File not found.')
+    if (!fileIdPattern.test(id)) throw new HoldfastError('not-found', 'File not found.')
     const find = () => this.#files.readable.find(id, caller)
     if (wantsSha256.test(String(request.headers['want-repr-digest']))) {
       const sum = await find().sha256()
@@ -285,6 +298,10 @@ function refuseVersion(response: ServerResponse): void {
 
 const refuseChecksum = (response: ServerResponse) =>
   answer(response, { status: checksumMismatch, body: 'The checksum does not match.\n' })
+
+function setExpiry(response: ServerResponse, { expiresAt }: UploadState): void {
+  if (expiresAt !== undefined) response.setHeader('Upload-Expires', new Date(expiresAt).toUTCString())
+}
 
 function end(response: ServerResponse, status: number): void {
   response.statusCode = status

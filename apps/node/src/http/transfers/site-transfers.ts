@@ -9,7 +9,8 @@ import type { Copy } from '../../services/files/site/file-cache.ts'
 import type { SiteFiles } from '../../services/files/site/site-files.ts'
 import type { Exchange, Tap } from '../proxy/upstream.ts'
 import { whenOver } from '../server/answers.ts'
-import { filesPrefix, metadataOf, uploadsPath } from './file-transfers.ts'
+import { filesPrefix, metadataOf } from './file-transfers.ts'
+import { uploadsPath } from './upload-targets.ts'
 
 export class SiteTransfers {
   readonly #site: SiteFiles

@@ -63,7 +63,7 @@ export class ImportFolder {
   }
 
   /** Writes a part of the upload. The record counts only flushed bytes, so a power cut cannot leave a hole. */
-  async append(offset: number, bytes: Buffer): Promise<void> {
+  async append(offset: number, bytes: Uint8Array): Promise<void> {
     const { view } = this.record
     const end = offset + bytes.length
     if (end <= view.uploadedBytes) return

@@ -7,7 +7,6 @@ import {
   type ImportCreate,
   type ImportReportQuery,
   type ImportStart,
-  type ImportUpload,
   type ImportView,
   importLimits,
   isImportRunning,
@@ -107,12 +106,13 @@ export class NodeImports {
     })
   }
 
-  upload({ id, offset, data }: ImportUpload): Promise<{ bytes: number }> {
+  /** A part that has already arrived is ignored. @returns the bytes received so far */
+  append(id: string, offset: number, bytes: Uint8Array): Promise<{ bytes: number }> {
     return this.#inTurn(async () => {
       const folder = this.#withUpload(id)
       this.#demandRoom(0)
       folder.record.usedAt = this.#o.clock.now()
-      await folder.append(offset, Buffer.from(data, 'base64'))
+      await folder.append(offset, bytes)
       return { bytes: folder.record.view.uploadedBytes }
     })
   }
@@ -251,7 +251,7 @@ export class NodeImports {
   #withUpload(id: string): ImportFolder {
     const folder = this.#find(id)
     if (folder.record.view.hasUpload) return folder
-    throw new HoldfastError('conflict', 'The upload of this import was deleted. Upload the file again.')
+    throw uploadDeleted()
   }
 
   #view({ record: { view } }: ImportFolder): ImportView {
@@ -278,6 +278,9 @@ const emptyResult = () => ({
 })
 
 export const noSuchImport = (): HoldfastError => new HoldfastError('not-found', 'There is no such import.')
+
+export const uploadDeleted = (): HoldfastError =>
+  new HoldfastError('conflict', 'The upload of this import was deleted. Upload the file again.')
 
 export const alreadyRunning = ({ fileName, node }: ImportView): HoldfastError =>
   new HoldfastError(

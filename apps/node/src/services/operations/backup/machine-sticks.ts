@@ -5,7 +5,6 @@ import { textOfError } from '@holdfast/api/contract/errors'
 import { msg } from '@holdfast/api/contract/node-text'
 import { recoveryKeysIn } from '@holdfast/api/contract/recovery-key-text'
 import { type Text, withTexts } from '@holdfast/api/contract/text-fields'
-import { uploadChunkBytes } from '@holdfast/api/contract/uploads'
 import type { LocalNode } from '../../../machine/local-node.ts'
 import type { AppliancePaths } from '../../../machine/paths.ts'
 import {
@@ -21,18 +20,19 @@ import { contentOf } from './backup-files.ts'
 import { laterFirst } from './format.ts'
 import { checkCopy, copyToStick, type FoundBackup, StickError, wholeBackups } from './stick-copy.ts'
 
-const uploadPatienceMs = 120_000
+/** Each part of an upload costs a TLS handshake. */
+const partBytes = 8 * 1024 * 1024
 const keyFileBytes = 4096
 
 export interface MachineSticksOptions {
   paths: AppliancePaths
-  node: Pick<LocalNode, 'mutate'>
+  node: Pick<LocalNode, 'uploadBackup'>
   run?: RunTool
 }
 
 export class MachineSticks {
   readonly #paths: AppliancePaths
-  readonly #node: Pick<LocalNode, 'mutate'>
+  readonly #node: Pick<LocalNode, 'uploadBackup'>
   readonly #run: RunTool
 
   constructor({ paths, node, run = runTool }: MachineSticksOptions) {
@@ -147,16 +147,18 @@ export class MachineSticks {
     await onStick({ run: this.#run, device, access: 'ro' }, async (folder) => {
       await using source = await open(join(folder, file), 'r')
       const { size } = await source.stat()
-      const chunk = Buffer.alloc(uploadChunkBytes)
-      for (let offset = 0; offset < size;) {
-        const { bytesRead } = await source.read(chunk, 0, chunk.length, offset)
-        if (bytesRead === 0)
-          throw new StickError('The backup could not be read completely from the USB stick.')
-        const data = chunk.subarray(0, bytesRead).toString('base64')
-        await this.#node.mutate('restore.upload', { code, size, offset, data }, uploadPatienceMs)
-        offset += bytesRead
-        onSent(offset / size)
+      async function* parts(): AsyncGenerator<Buffer> {
+        const chunk = Buffer.alloc(partBytes)
+        for (let offset = 0; offset < size;) {
+          const { bytesRead } = await source.read(chunk, 0, chunk.length, offset)
+          if (bytesRead === 0)
+            throw new StickError('The backup could not be read completely from the USB stick.')
+          yield chunk.subarray(0, bytesRead)
+          offset += bytesRead
+          onSent(offset / size)
+        }
       }
+      await this.#node.uploadBackup(code, size, parts())
     })
   }
 

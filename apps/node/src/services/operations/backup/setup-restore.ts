@@ -1,7 +1,7 @@
 /**
  * Restores a backup on a node that nobody has set up: the third way of a first set-up. The set-up code is what allows it.
  *
- * 1 the backup comes in parts into DATA/restore · 2 its head says what it is · 3 with the key a node is prepared beside this
+ * 1 the backup is uploaded into DATA/restore · 2 its head says what it is · 3 with the key a node is prepared beside this
  * one, in DATA/restore/work · 4 that becomes DATA/restored, which the next start puts into place (data/install-restored.ts).
  * A power cut before step 4 leaves the upload, and the key is asked for again.
  */
@@ -17,10 +17,10 @@ import type {
   RestoreCode,
   RestoreProgress,
   RestoreTake,
-  RestoreUpload,
   StickBackupView,
 } from '@holdfast/api/contract/restore'
 import { sizeText } from '@holdfast/api/contract/size-text'
+import type { UploadReceiver, UploadSender } from '@holdfast/api/contract/upload-receiver'
 import { restoredFolder, restoreFolder } from '../../../data/install-restored.ts'
 import type { Part } from '../../../data/part.ts'
 import type { AppliancePaths } from '../../../machine/paths.ts'
@@ -29,8 +29,9 @@ import { requestStick, stickAnswer } from '../../../machine/stick-request.ts'
 import { diskBounds, diskSpace } from '../../../platform/disk.ts'
 import { syncFolder } from '../../../platform/files.ts'
 import type { Logger } from '../../../platform/logger.ts'
-import { appendPart, bytesOf } from '../../../platform/partial-file.ts'
+import { bytesOf } from '../../../platform/partial-file.ts'
 import { randomToken } from '../../../platform/random.ts'
+import { UploadSlot } from '../../../platform/upload-slot.ts'
 import type { SetupService } from '../../identity/auth/setup.ts'
 import { contentOf } from './backup-files.ts'
 import { BackupError, RestoreRefusedError } from './errors.ts'
@@ -65,13 +66,18 @@ export class SetupRestore implements Part, RestoreApi {
   readonly #o: SetupRestoreOptions
   readonly #upload: string
   readonly #abort = new AbortController()
-  #writing = false
+  readonly #slot: UploadSlot
   #work: Promise<void> | null = null
   #progress: RestoreProgress = { step: null, failure: null, isDone: false }
 
   constructor(options: SetupRestoreOptions) {
     this.#o = options
     this.#upload = join(restoreFolder(options.dataDir), uploadName)
+    this.#slot = new UploadSlot({
+      file: this.#upload,
+      what: 'backup',
+      beforeChange: () => this.#demandIdle(),
+    })
   }
 
   get #workFolder(): string {
@@ -87,23 +93,22 @@ export class SetupRestore implements Part, RestoreApi {
     await this.#work
   }
 
-  /** Takes a part; 0 begins a new upload. @throws HoldfastError `disk-full`, `conflict`, `busy` */
-  async upload({ code, size, offset, data }: RestoreUpload, origin: Origin): Promise<{ bytes: number }> {
-    this.#allow(code, origin)
-    if (this.#writing)
-      throw new HoldfastError('busy', 'Another part is being uploaded. Send one part at a time.')
-    this.#writing = true
-    try {
-      const bytes = Buffer.from(data, 'base64')
-      if (offset + bytes.length > size)
-        throw new HoldfastError('bad-request', 'The upload exceeds its declared size.')
-      if (offset === 0) {
-        rmSync(this.#upload, { force: true })
+  /** @throws HoldfastError `wrong-code`, `already-set-up`; `conflict` during a restore */
+  receiver({ setupCode, origin }: UploadSender): UploadReceiver {
+    this.#allow(setupCode, origin)
+    const slot = this.#slot
+    return {
+      begin: async (size) => {
         await this.#checkRoom(size)
-      }
-      return { bytes: await appendPart(this.#upload, { offset, bytes, what: 'backup' }) }
-    } finally {
-      this.#writing = false
+        return await slot.begin(size)
+      },
+      progress: (id) => slot.progress(id),
+      append: (id, offset, bytes) => {
+        // A request can outlast the set-up.
+        this.#allow(setupCode, origin)
+        return slot.append(id, offset, bytes)
+      },
+      cancel: (id) => slot.cancel(id),
     }
   }
 
@@ -227,6 +232,10 @@ export class SetupRestore implements Part, RestoreApi {
 
   #allow(code: string, origin: Origin): void {
     this.#o.setup.checkCode({ code }, origin)
+    this.#demandIdle()
+  }
+
+  #demandIdle(): void {
     if (this.#work !== null || this.#progress.isDone)
       throw new HoldfastError('conflict', 'A restore is already in progress on this node.')
   }
@@ -234,7 +243,8 @@ export class SetupRestore implements Part, RestoreApi {
   async #checkRoom(size: number): Promise<void> {
     const { freeBytes } = await diskSpace(this.#o.dataDir)
     const needed = size * roomFactor + diskBounds.fullBytes
-    if (freeBytes >= needed) return
+    // The new upload replaces the previous one.
+    if (freeBytes + bytesOf(this.#upload) >= needed) return
     throw new HoldfastError(
       'disk-full',
       `Restoring this backup needs about ${sizeText(needed)}, but this node's disk has only ${sizeText(freeBytes)} free. Use a larger disk.`,

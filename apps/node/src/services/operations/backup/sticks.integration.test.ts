@@ -32,7 +32,7 @@ let home: string
 let paths: AppliancePaths
 let stick: Volume
 let label: string
-const sent: { size: number; offset: number }[] = []
+const sent: { code: string; size: number; received: number }[] = []
 
 /** Mounts the volume in the place of the device. */
 const run: RunTool = async (program, args) => {
@@ -52,9 +52,10 @@ const sticks = () =>
     paths,
     run,
     node: {
-      mutate: async (procedure, input) => {
-        expect(procedure).toBe('restore.upload')
-        sent.push(input as { size: number; offset: number })
+      uploadBackup: async (code, size, parts) => {
+        let received = 0
+        for await (const part of parts) received += part.length
+        sent.push({ code, size, received })
       },
     },
   })
@@ -185,5 +186,5 @@ test('a new node gets a backup from a stick, and its key', async () => {
   expect(await take('outside', '../../etc/passwd')).toMatchObject({ problem: expect.any(String) })
   expect(sent).toEqual([])
   expect(await take('now')).toEqual({ id: 'now', problem: null })
-  expect(sent[0]).toMatchObject({ code: 'ABCD-1234', size: bytes, offset: 0 })
+  expect(sent[0]).toMatchObject({ code: 'ABCD-1234', size: bytes, received: bytes })
 })

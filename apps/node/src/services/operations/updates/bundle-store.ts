@@ -4,7 +4,7 @@ import { mkdir, open } from 'node:fs/promises'
 import { join } from 'node:path'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { maxBundleBytes } from '@holdfast/api/contract/updates'
-import { uploadChunkBytes } from '@holdfast/api/contract/uploads'
+import { callChunkBytes } from '@holdfast/api/contract/upload-receiver'
 import type { Bundle } from '../../../machine/bundle/bundle.ts'
 import type { AppliancePaths } from '../../../machine/paths.ts'
 import type { PreflightFinding, VoterCount } from '../../../machine/update/preflight.ts'
@@ -12,6 +12,7 @@ import { uploadedFile } from '../../../machine/update/update-request.ts'
 import { UpdateJournal } from '../../../machine/update/update-state.ts'
 import { Updater } from '../../../machine/update/updater.ts'
 import { appendPart, bytesOf } from '../../../platform/partial-file.ts'
+import { UploadSlot } from '../../../platform/upload-slot.ts'
 
 const ownerOnly = 0o600
 /** Exists if the bundle was fetched from another node, not uploaded by a person; holds its id. */
@@ -24,6 +25,10 @@ export interface HeldBundle {
 }
 
 export class BundleStore {
+  /** Receives the bundle that a person uploads. */
+  readonly upload: UploadSlot
+  /** Called before an upload changes the file. It throws to refuse that. */
+  beforeUpload: () => void = () => {}
   readonly #paths: AppliancePaths
   readonly #voterCount: () => VoterCount | null
   #held: HeldBundle | null = null
@@ -34,6 +39,13 @@ export class BundleStore {
   constructor(paths: AppliancePaths, voterCount: () => VoterCount | null) {
     this.#paths = paths
     this.#voterCount = voterCount
+    const beforeChange = () => {
+      this.beforeUpload()
+      this.#held = null
+      this.#changes += 1
+      rmSync(this.#mark, { force: true })
+    }
+    this.upload = new UploadSlot({ file: this.file, what: 'bundle', beforeChange })
   }
 
   get file(): string {
@@ -67,11 +79,11 @@ export class BundleStore {
   }
 
   /**
-   * Adds bytes at the end; 0 starts a new bundle.
-   * @param fetched id of the bundle that another node gives; null: a person uploads one
+   * Adds bytes that another node gives; 0 starts a new bundle.
+   * @param fetched id of that bundle
    * @throws HoldfastError `busy`, `too-large`, `conflict`, `disk-full`
    */
-  async append(offset: number, bytes: Buffer, fetched: string | null = null): Promise<number> {
+  async append(offset: number, bytes: Buffer, fetched: string): Promise<number> {
     if (this.#writing)
       throw new HoldfastError(
         'busy',
@@ -86,7 +98,7 @@ export class BundleStore {
       await mkdir(this.#paths.uploads, { recursive: true, mode: 0o700 })
       if (offset === 0) {
         this.drop()
-        if (fetched !== null) writeFileSync(this.#mark, fetched, { mode: ownerOnly })
+        writeFileSync(this.#mark, fetched, { mode: ownerOnly })
       }
       return await appendPart(this.file, { offset, bytes, what: 'bundle' })
     } finally {
@@ -133,14 +145,15 @@ export class BundleStore {
   drop(): void {
     this.#held = null
     this.#changes += 1
-    for (const file of [this.file, this.#mark]) rmSync(file, { force: true })
+    this.upload.clear()
+    rmSync(this.#mark, { force: true })
   }
 }
 
 /** The part of a bundle that fits into 1 call. */
 export async function readPart(path: string, offset: number): Promise<Buffer> {
   await using file = await open(path, 'r')
-  const { buffer, bytesRead } = await file.read(Buffer.alloc(uploadChunkBytes), 0, uploadChunkBytes, offset)
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(callChunkBytes), 0, callChunkBytes, offset)
   return buffer.subarray(0, bytesRead)
 }
 

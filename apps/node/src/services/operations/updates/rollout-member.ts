@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { maxBundleBytes } from '@holdfast/api/contract/updates'
-import { uploadChunkBytes } from '@holdfast/api/contract/uploads'
+import { callChunkBytes } from '@holdfast/api/contract/upload-receiver'
 import * as z from 'zod'
 import { memberCall, noInput, noResult } from '../../../data/calls/definition.ts'
 import type { NodeCalls } from '../../../data/calls/node-calls.ts'
@@ -31,7 +31,7 @@ const askSchema = z.object({
 })
 const fetchSchema = z.object({ id, bundle: bundleId, bytes, from: id })
 const partSchema = z.object({ bundle: bundleId, offset: z.int().min(0).max(maxBundleBytes) })
-export const partAnswer = z.object({ data: z.base64().max(Math.ceil(uploadChunkBytes / 3) * 4) })
+export const partAnswer = z.object({ data: z.base64().max(Math.ceil(callChunkBytes / 3) * 4) })
 
 /** What a node answers to `update.machine`. */
 const machineStateSchema = z.object({

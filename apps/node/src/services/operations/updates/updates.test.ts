@@ -69,12 +69,11 @@ beforeEach(async () => {
 
 async function upload(name: string, chunkBytes = 3_000): Promise<void> {
   const whole = readFileSync(workshop.path(`${name}.raucb`))
-  for (let offset = 0; offset < whole.length; offset += chunkBytes) {
-    const data = whole.subarray(offset, offset + chunkBytes).toString('base64')
-    expect(await updates.upload({ offset, data }, caller)).toEqual({
-      bytes: Math.min(offset + chunkBytes, whole.length),
-    })
-  }
+  const receiver = updates.receiver()
+  const id = await receiver.begin(whole.length)
+  for (let offset = 0; offset < whole.length; offset += chunkBytes)
+    await receiver.append(id, offset, whole.subarray(offset, offset + chunkBytes))
+  expect(await receiver.progress(id)).toEqual({ offset: whole.length, size: whole.length })
 }
 
 /** What the check of what was uploaded shows. */
@@ -110,13 +109,10 @@ test('an older version is shown with what stops it, and cannot be installed', as
   })
 })
 
-test('what was changed after the check cannot be installed, and parts must follow each other', async () => {
+test('what was changed after the check cannot be installed', async () => {
   await upload('newer')
   const { id } = await check()
-  await expect(updates.upload({ offset: 1, data: 'AAAA' }, caller)).rejects.toMatchObject({
-    code: 'conflict',
-  })
-  await updates.upload({ offset: 0, data: 'AAAA' }, caller)
+  await upload('newer')
   await expect(updates.install({ id, again: false, allowPause: false }, caller)).rejects.toMatchObject({
     code: 'conflict',
   })
@@ -134,9 +130,7 @@ test('how it was installed is told: without a note of it, from a checkout', () =
 test('where there are no slots nothing is taken', async () => {
   writeFileSync(appliancePaths(home).commandLine, 'ro quiet\n')
   expect(updates.status()).toMatchObject({ kind: 'appliance', canInstall: false, slot: null })
-  await expect(updates.upload({ offset: 0, data: 'AAAA' }, caller)).rejects.toMatchObject({
-    code: 'conflict',
-  })
+  expect(() => updates.receiver()).toThrow(expect.objectContaining({ code: 'conflict' }))
 })
 
 describe('in a cluster', () => {

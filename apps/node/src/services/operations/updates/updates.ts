@@ -6,8 +6,8 @@ import type {
   UpdateInstall,
   UpdateStatusView,
   UpdatesApi,
-  UpdateUpload,
 } from '@holdfast/api/contract/updates'
+import type { UploadReceiver } from '@holdfast/api/contract/upload-receiver'
 import type { Proposer } from '../../../log/proposer.ts'
 import { type Bundle, releaseNotes } from '../../../machine/bundle/bundle.ts'
 import { BundleError } from '../../../machine/bundle/bundle-errors.ts'
@@ -54,6 +54,10 @@ export class Updates implements UpdatesApi {
   constructor(options: UpdatesOptions) {
     this.#o = options
     this.#journal = new UpdateJournal(options.paths.update)
+    options.store.beforeUpload = () => {
+      this.#mustInstall()
+      this.#checks.forget()
+    }
   }
 
   status(): UpdateStatusView {
@@ -72,11 +76,10 @@ export class Updates implements UpdatesApi {
     }
   }
 
-  /** @throws HoldfastError `conflict` when this node installs no bundles, or the bytes do not follow those that are there */
-  async upload({ offset, data }: UpdateUpload, _caller: Caller): Promise<{ bytes: number }> {
+  /** @throws HoldfastError `conflict` when this node installs no bundles now */
+  receiver(): UploadReceiver {
     this.#mustInstall()
-    this.#checks.forget()
-    return { bytes: await this.#o.store.append(offset, Buffer.from(data, 'base64')) }
+    return this.#o.store.upload
   }
 
   /**

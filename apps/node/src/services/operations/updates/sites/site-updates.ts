@@ -14,7 +14,7 @@ import type {
   SiteUpdatesView,
   SiteView,
 } from '@holdfast/api/contract/site-updates'
-import type { UpdateUpload } from '@holdfast/api/contract/updates'
+import type { UploadReceiver } from '@holdfast/api/contract/upload-receiver'
 import type { Authority } from '../../../../data/authority.ts'
 import type { Part } from '../../../../data/part.ts'
 import { type Bundle, readBundle } from '../../../../machine/bundle/bundle.ts'
@@ -78,6 +78,7 @@ export class SiteUpdates implements Part, SiteUpdatesApi {
     this.#paths = paths
     this.#archive = archive
     this.#upload = new BundleStore({ ...paths, uploads: join(paths.uploads, 'site-upload') }, () => null)
+    this.#upload.beforeUpload = () => this.#checks.forget()
     this.sender = new BundleSender({ ...options, archive })
     this.#sync = new SiteSync({ ...options, archive, sender: this.sender })
     this.#alerts = new AlertSet(options.alerts)
@@ -95,9 +96,8 @@ export class SiteUpdates implements Part, SiteUpdatesApi {
     return { bundle: { id, version, bytes, by, at }, sites }
   }
 
-  async upload({ offset, data }: UpdateUpload): Promise<{ bytes: number }> {
-    this.#checks.forget()
-    return { bytes: await this.#upload.append(offset, Buffer.from(data, 'base64')) }
+  receiver(): UploadReceiver {
+    return this.#upload.upload
   }
 
   async check(caller: Caller): Promise<SiteBundleView | null> {
