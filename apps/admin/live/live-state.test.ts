@@ -1,7 +1,7 @@
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { expect, test } from 'vitest'
 import { emptyConversation } from './channels/conversation.ts'
-import { allUnread } from './channels/preferences.ts'
+import { allUnread } from './channels/counts.ts'
 import { unreadText } from './channels/unread.ts'
 import {
   expireTyping,
@@ -86,14 +86,14 @@ test('regression: edits, deletions and own messages are not counted', () => {
   expect(unread(state)).toBe(2)
 })
 
-test('what is read in part is counted from the loaded entries, or bounded by what is left', () => {
-  const read = (state: LiveState) => unread(onOwnRead(state, id, 6))
-  const state = ready({ head: 9, unread: 4 })
-  expect(read(state)).toBe(3)
-  const entries = [entry(6, 'ana'), entry(7, 'ana', 'edit'), entry(8, 'me'), entry(9, 'ana')]
-  const loaded = { ...emptyConversation, entries, head: 9 }
-  expect(read(setConversation(state, id, loaded))).toBe(1)
-  expect(read(setConversation(state, id, { ...loaded, entries: entries.slice(2) }))).toBe(3)
+test('what is read in part is counted exactly, also where no entries are loaded', () => {
+  const unreadRanges: ChannelState['unreadRanges'] = [
+    [5, 6],
+    [9, 9],
+  ]
+  expect(unread(onOwnRead(ready({ head: 9, unread: 3, unreadRanges }), id, 6))).toBe(1)
+  // A node of release 0.5 names no ranges.
+  expect(unread(onOwnRead(ready({ head: 9, unread: 4 }), id, 6))).toBe(3)
 })
 
 test('what the node repeats keeps what has come and been read here since', () => {

@@ -4,11 +4,12 @@
  */
 import type { Gap } from '@holdfast/api/client'
 import { hasEnded, isSameMessage } from '@holdfast/api/client/queued'
+import { afterReading, isMessageOfOthers } from '@holdfast/api/client/unread'
 import type { ChannelState, CoreLinkState, Entry, ServerFrame } from '@holdfast/api/contract/frames'
 import type { QuietHours } from '@holdfast/api/contract/preferences'
 import { type Conversation, reachesHead, receive } from './channels/conversation.ts'
 import { withLast } from './channels/last-message.ts'
-import { isMessageOfOthers, newest, readUpTo, withEntry } from './channels/unread.ts'
+import { newest, withEntry } from './channels/unread.ts'
 import { discard, keep, type Sends, settle } from './outbox/sends.ts'
 
 type ReadyFrame = Extract<ServerFrame, { t: 'ready' }>
@@ -42,6 +43,10 @@ export interface LiveState {
   sends: Sends
   /** Operations that are queued at this site, in order, by channel. */
   waiting: ReadonlyMap<string, readonly WaitingMessage[]>
+  /** The mentions and queued messages that this browser has shown, and that no read receipt covers; keys of channels/counts.ts. */
+  seen: ReadonlySet<string>
+  /** By channel: the sequence up to which the user has read or marked it, while the node cannot be told yet. */
+  pendingReceipts: ReadonlyMap<string, number>
   /** At an edge node: its line to the facility. */
   coreLink: CoreLinkState | null
   /** By channel, by person; only what came live, on top of what a query said. */
@@ -62,6 +67,8 @@ export const initialState = (now: number, sends: Sends = new Map()): LiveState =
   conversations: new Map(),
   sends,
   waiting: new Map(),
+  seen: new Set(),
+  pendingReceipts: new Map(),
   coreLink: null,
   receipts: new Map(),
   typing: new Map(),
@@ -215,7 +222,7 @@ export function onReceipts(state: LiveState, frame: ReceiptsFrame): LiveState {
     receipts: withKey(state.receipts, frame.channel, withKey(known, frame.person, mark)),
     channels: isMine
       ? withKey(state.channels, frame.channel, {
-          ...readUpTo(state, channel, frame.read),
+          ...afterReading(channel, frame.read),
           delivered: Math.max(channel.delivered, frame.delivered),
         })
       : state.channels,
@@ -234,7 +241,7 @@ export function onTimeline(state: LiveState, undone: readonly Gap[]): LiveState 
 export function onOwnRead(state: LiveState, channelId: string, seq: number): LiveState {
   const channel = state.channels.get(channelId)
   if (channel === undefined || channel.read >= seq) return state
-  return { ...state, channels: withKey(state.channels, channelId, readUpTo(state, channel, seq)) }
+  return { ...state, channels: withKey(state.channels, channelId, afterReading(channel, seq)) }
 }
 
 export function onTyping(state: LiveState, frame: TypingFrame, now: number): LiveState {

@@ -13,6 +13,7 @@ import { isTimeCritical } from '@holdfast/api/client/text-first'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
+import type { PreferenceChange } from '@holdfast/api/contract/preferences'
 import { replaceEqualDeep } from '@tanstack/react-query'
 import { createStore, type StoreApi } from 'zustand/vanilla'
 import { nodeNow } from '../lib/clock.ts'
@@ -30,7 +31,6 @@ import {
   showPage,
 } from './channels/conversation.ts'
 import { preferencesOf } from './channels/preferences.ts'
-import { ReadAll } from './channels/read-all.ts'
 import { ReadReceipts } from './channels/read-receipts.ts'
 import {
   dropConversation,
@@ -87,7 +87,6 @@ export class Messaging {
   readonly uploads: Uploads
   readonly unsent: Unsent
   readonly reading: ReadReceipts
-  readonly readAll: ReadAll
   /** The browser's stored copy of a conversation, which is shown until the node responds. */
   storedConversation: ((channel: string) => Conversation | undefined) | null = null
   readonly #client: Client
@@ -111,8 +110,9 @@ export class Messaging {
     this.#client = client
     const state = () => this.#state
     const update = (change: (state: LiveState) => LiveState) => this.#update(change)
-    this.reading = new ReadReceipts(client, state, update)
-    this.readAll = new ReadAll({ client, reading: this.reading, state, update, storage: browserItems })
+    const prefer = (channel: string, change: PreferenceChange) =>
+      void client.perform({ t: 'prefer', channel, ...change }).catch(() => {})
+    this.reading = new ReadReceipts({ client, state, update, prefer, storage: browserItems })
     this.unsent = unsent
     this.#store = createStore(() => initialState(Date.now(), unsent.sends))
   }
@@ -138,7 +138,11 @@ export class Messaging {
     const ticker = setInterval(() => this.#update((state) => expireTyping(state, Date.now())), typingTickMs)
     this.#endings = [
       () => clearInterval(ticker),
-      client.on('entry', (entry) => this.#update((state) => onEntry(state, entry))),
+      this.reading.start(),
+      client.on('entry', (entry) => {
+        this.#update((state) => onEntry(state, entry))
+        this.reading.onStored(entry)
+      }),
       client.on('marks', (frame) => this.#update((state) => onReceipts(state, frame))),
       client.on('channel', (frame) => this.#update((state) => onChannel(state, frame, nodeNow()))),
       client.on('groups', () => this.#update((state) => ({ ...state, me: client.person }))),
@@ -148,7 +152,7 @@ export class Messaging {
       ),
       client.on('gap', ({ channel }) => this.#update((state) => dropConversation(state, channel))),
       client.on('branch', ({ undone }) => {
-        if (undone.length > 0) for (const reads of [this.reading, this.readAll]) reads.reset()
+        if (undone.length > 0) this.reading.reset()
         this.#update((state) => onTimeline(state, undone))
       }),
       client.on('pending', (entry) => this.#update((state) => onPending(state, entry))),
@@ -167,7 +171,7 @@ export class Messaging {
         if (state === 'syncing') queueMicrotask(() => isConnected(client.state) && this.#takeChannels())
         else if (isLive(state)) this.#takeChannels()
         this.#update((now) => onLink(now, { state: linkOf(state), reason, now: Date.now() }))
-        if (isLive(state)) void this.readAll.resume()
+        if (state === 'live') void this.reading.sendPending()
       }),
     ]
     client.start()

@@ -5,7 +5,7 @@ import { CommentsIcon } from '@patternfly/react-icons/dist/esm/icons/comments-ic
 import { confirmLeave } from '../components/dialogs/unsaved-changes.ts'
 import { useRouter } from '../lib/failover/use-router.ts'
 import { paths } from '../lib/paths.ts'
-import { allUnread } from '../live/channels/preferences.ts'
+import { allUnread } from '../live/channels/counts.ts'
 import { unreadText } from '../live/channels/unread.ts'
 import { useLiveOr } from '../live/use-messaging.tsx'
 

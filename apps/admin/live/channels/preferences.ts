@@ -1,4 +1,6 @@
 /** Selectors for the user's preferences in the live state. Operations that are queued at an edge node count at once. */
+
+import { lastRead } from '@holdfast/api/client/unread'
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import {
   type ChannelPreferences,
@@ -6,7 +8,6 @@ import {
   withQueuedPreferences,
 } from '@holdfast/api/contract/preferences'
 import type { LiveState } from '../live-state.ts'
-import { lastRead } from './unread.ts'
 
 type Source = Pick<LiveState, 'channels' | 'waiting'>
 
@@ -41,20 +42,6 @@ export function flagsOf(state: Source, channel: string): ChannelFlags {
     isMarkedUnread: unreadFrom !== undefined,
     unreadThreads: unreadThreadsOf(state, channel).length,
   }
-}
-
-/** A channel's part of the count in the title and the app badge: 0 if it is muted, at least 1 if it is marked as unread. */
-function countedUnread(state: Source, { id, archived, unread }: ChannelState): number {
-  const { isMuted, isMarkedUnread, unreadThreads } = flagsOf(state, id)
-  return archived || isMuted ? 0 : Math.max(unread + unreadThreads, isMarkedUnread ? 1 : 0)
-}
-
-/** The unread count for the title and the app badge, without the channel `except`. */
-export function allUnread(state: Source, except?: string): number {
-  let sum = 0
-  for (const channel of state.channels.values())
-    if (channel.id !== except) sum += countedUnread(state, channel)
-  return sum
 }
 
 /** The sequence below which the unread line stands when a channel is opened; null: there is no line. */

@@ -1,16 +1,29 @@
 'use client'
+import type { ChannelState } from '@holdfast/api/contract/frames'
 import type { PreferenceChange } from '@holdfast/api/contract/preferences'
 import { useCallback, useEffect, useRef } from 'react'
+import { useShallow } from 'zustand/react/shallow'
 import { useToasts } from '../../components/notice/toasts.tsx'
 import { failureOf } from '../../lib/errors.ts'
 import { useIsWatched, useLive, useMessaging } from '../use-messaging.tsx'
+import { unreadOf } from './counts.ts'
 import { type ChannelFlags, flagsOf, preferencesOf } from './preferences.ts'
 
-/** Tells for any channel ID whether it is a favourite, muted or marked as unread. The function changes when the answers may have. */
-export function useChannelFlags(): (channel: string) => ChannelFlags {
-  const channels = useLive((state) => state.channels)
-  const waiting = useLive((state) => state.waiting)
-  return useCallback((channel) => flagsOf({ channels, waiting }, channel), [channels, waiting])
+/** Tells for any channel its unread count, and whether it is a favourite, muted or marked as unread. The function changes when the answers may have. */
+export function useChannelFlags(): (channel: ChannelState) => ChannelFlags & { unread: number } {
+  const state = useLive(
+    useShallow(({ channels, waiting, me, seen, pendingReceipts }) => ({
+      channels,
+      waiting,
+      me,
+      seen,
+      pendingReceipts,
+    })),
+  )
+  return useCallback(
+    (channel) => ({ ...flagsOf(state, channel.id), unread: unreadOf(state, channel) }),
+    [state],
+  )
 }
 
 /** Changes the user's preferences for a channel, and shows a refusal as a toast. */

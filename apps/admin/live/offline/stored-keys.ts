@@ -15,6 +15,11 @@ export class StoredKeys {
     this.reload()
   }
 
+  /** Every change makes a new set. */
+  get all(): ReadonlySet<string> {
+    return this.#keys
+  }
+
   has(key: string): boolean {
     return this.#keys.has(key)
   }

@@ -28,14 +28,14 @@ export function ChannelList({ selectedId, onOpen, onEnter }: ChannelListProps) {
   const flagsOf = useChannelFlags()
   const sorted = [...channels.values()]
     .map((channel) => {
-      const { isFavourite, isMuted, isMarkedUnread, unreadThreads } = flagsOf(channel.id)
+      const { isFavourite, isMuted, isMarkedUnread, unreadThreads, unread } = flagsOf(channel)
       return {
-        channel,
+        channel: unread === channel.unread ? channel : { ...channel, unread },
         id: channel.id,
         title: channelTitle(channel),
         section: sectionOf(channel, isFavourite),
         isMuted,
-        isUnread: isMarkedUnread || (channel.unread + unreadThreads > 0 && !isMuted),
+        isUnread: isMarkedUnread || (unread + unreadThreads > 0 && !isMuted),
         activeAt: activeAt(channel, waiting.get(channel.id)),
       }
     })

@@ -13,7 +13,7 @@ export function ListMenu() {
   const messaging = useMessaging()
   const toasts = useToasts()
   const markAllRead = () => {
-    messaging.readAll.request()
+    messaging.reading.markEverythingRead()
     toasts.info(
       t`Marked as read`,
       messaging.state.link.state === 'live'

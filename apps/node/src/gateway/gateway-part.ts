@@ -37,7 +37,9 @@ export function gatewayPart({ folder, disk, standing, parts, isLoadBalanced, ...
     remoteCore: standing.isGateway ? null : standing.remoteCore,
     frames: parts.frames as Frames,
   })
-  const groups: Listeners = { group: (ids) => tellGroups(gateway.connections, options.directory, ids) }
+  const groups: Listeners = {
+    group: (ids) => tellGroups({ gateway, directory: options.directory, views: options.channelViews }, ids),
+  }
   Object.assign(gateway.committed, groups)
   disk.onChange((level, message) => {
     if (level !== 'low')

@@ -1,6 +1,7 @@
 /** Finds a user's mentions. A message stores whom it addresses once, so they are found when they are read. */
 
 import { type MentionedUser, mentionsUser } from '@holdfast/api/contract/mentions'
+import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { messageKey } from './keys.ts'
@@ -9,6 +10,8 @@ export interface MentionRange {
   channelNo: number
   /** Only messages after this sequence. */
   after: number
+  /** Only messages up to this sequence. */
+  upTo?: number
   /** The number of messages with a mention of anybody that are examined. */
   scan: number
 }
@@ -31,15 +34,19 @@ export class MentionRows {
   /** The messages of one channel that mention the user, newest first. */
   find(
     user: MentionedUser,
-    { channelNo, after, scan }: MentionRange,
+    { channelNo, after, upTo, scan }: MentionRange,
     limit: number,
-  ): { found: { key: number; at: number }[]; scanned: number } {
+  ): { found: { key: number; at: number; data: MessageData }[]; scanned: number } {
     const found = []
     let scanned = 0
-    const range = [messageKey(channelNo, after), messageKey(channelNo + 1, 0)]
-    for (const { key, at, from, data } of this.#newest.iterate(...range, scan)) {
+    const range = [
+      messageKey(channelNo, after),
+      upTo === undefined ? messageKey(channelNo + 1, 0) : messageKey(channelNo, upTo + 1),
+    ]
+    for (const { key, at, from, data: text } of this.#newest.iterate(...range, scan)) {
       scanned += 1
-      if (mentionsUser({ from, kind: 'text', data: JSON.parse(data) }, user)) found.push({ key, at })
+      const data: MessageData = JSON.parse(text)
+      if (mentionsUser({ from, kind: 'text', data }, user)) found.push({ key, at, data })
       if (found.length === limit) break
     }
     return { found, scanned }

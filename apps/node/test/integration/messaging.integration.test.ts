@@ -368,7 +368,7 @@ describe('marks, typing, presence', () => {
     await a.next('marks', readOf(ben.id, 4))
   })
 
-  test('unread counts are of messages of others after the read mark, without edits and deletions', async () => {
+  test('unread counts are of messages of others after the read mark, without edits and deleted messages', async () => {
     const { node, anna, ben, channel, a, b } = await pair(shared.node)
     const unreadOf = async (person: Person) => {
       const client = await node.raw()
@@ -386,11 +386,11 @@ describe('marks, typing, presence', () => {
     )
     await a.next('ack', (ack) => ack.id === 'd1')
     await b.say(channel, 'my own words')
-    expect(await unreadOf(ben)).toBe(3)
-    b.send({ t: 'mark', channel, read: 2 })
+    expect(await unreadOf(ben)).toBe(2)
+    b.send({ t: 'mark', channel, read: 1 })
     await a.next(
       'marks',
-      (receipts) => receipts.channel === channel && receipts.person === ben.id && receipts.read === 2,
+      (receipts) => receipts.channel === channel && receipts.person === ben.id && receipts.read === 1,
     )
     expect(await unreadOf(ben)).toBe(1)
     // Beyond the bound, the count says only that there are many.

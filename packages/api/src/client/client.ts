@@ -72,6 +72,7 @@ export class Client {
     this.#inbox = new Inbox(options, {
       events: this.#events,
       requests: this.#requests,
+      user: () => this.#person,
       receipts,
       outbox,
       write,
@@ -300,7 +301,7 @@ export class Client {
   #handle(frame: ServerFrame): void {
     switch (frame.t) {
       case 'entry':
-        this.#inbox.entry(frame, this.#person)
+        this.#inbox.entry(frame)
         return
       case 'pending':
         if (frame.from === this.#person?.id) this.#outbox.wait(frame.id)
@@ -344,8 +345,11 @@ export class Client {
         this.#person &&= { ...this.#person, groups: frame.groups }
         this.#events.publish('groups', frame.groups)
         return
-      case 'alarm':
       case 'marks':
+        if (frame.person === this.#person?.id) this.#inbox.channels.markRead(frame.channel, frame.read)
+        this.#events.publish('marks', frame)
+        return
+      case 'alarm':
       case 'preferences':
       case 'probe':
       case 'profile':

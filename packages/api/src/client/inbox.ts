@@ -15,6 +15,7 @@ interface Parts {
   receipts: Receipts
   outbox: Pick<Outbox, 'goBack'>
   requests: Pick<Requests, 'nextId'>
+  user: () => ReadyFrame['person'] | null
   write: (frame: ClientFrame) => void
   synced: () => void
 }
@@ -26,7 +27,7 @@ export class Inbox {
   readonly #channels = new ChannelTable()
   readonly #positions: Positions
   readonly #feed: EntryFeed
-  readonly channels: Pick<ChannelTable, 'byId' | 'isBehind'> = this.#channels
+  readonly channels: Pick<ChannelTable, 'byId' | 'isBehind' | 'markRead'> = this.#channels
   readonly feed: Pick<EntryFeed, 'pump' | 'page' | 'refused' | 'stop'>
   #syncsUnanswered = 0
   /** Entries that a new timeline has rolled back, until a node confirms that it knows of them. */
@@ -74,8 +75,8 @@ export class Inbox {
     this.sync()
   }
 
-  entry({ t: _, ...entry }: Extract<ServerFrame, { t: 'entry' }>, user: ReadyFrame['person'] | null): void {
-    this.#channels.grow(entry, user)
+  entry({ t: _, ...entry }: Extract<ServerFrame, { t: 'entry' }>): void {
+    this.#channels.grow(entry, this.#parts.user())
     this.#feed.entry(entry)
   }
 
@@ -133,6 +134,7 @@ export class Inbox {
   }
 
   #deliver(entry: Entry): Promise<void> | undefined {
+    this.#channels.grow(entry, this.#parts.user())
     const pending = this.#parts.events.emit('entry', entry, this.#parts.events.failed)
     if (this.#options.markDelivered === false) return pending
     const { incompleteTimelines: past } = this.#positions

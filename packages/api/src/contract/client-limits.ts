@@ -14,6 +14,8 @@ export const clientLimits = {
   syncChannels: 1000,
   /** Unread messages counted in one channel; so many stands for so many or more. */
   unreadMessages: 100,
+  /** Ranges of unread messages in one channel's state. */
+  unreadRanges: 200,
   /** Rows in one page of a list. */
   listRows: 500,
   /** The longest deadline for an acknowledgement: 7 days. */

@@ -25,6 +25,8 @@ export const features = {
   forwards: '0.6.0',
   /** Imports and update bundles are uploaded with tus. */
   tusUploads: '0.6.0',
+  /** An unread thread has `since`, can be read in part, and follows a mention or a last file that is removed. */
+  exactThreads: '0.6.0',
 } as const
 
 export type Feature = keyof typeof features

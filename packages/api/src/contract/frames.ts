@@ -173,14 +173,28 @@ export interface LastMessage {
   format?: 'markdown'
 }
 
+/** The first and the last sequence, both included. */
+export type SequenceRange = [from: number, to: number]
+
+export interface MentionDetails {
+  /** Sequence of the edit that added the mention. The mention is unread until `read` reaches it. */
+  edit?: number
+  /** The root of a thread-only reply. The mention is also unread while `unreadThreads` covers it. */
+  thread?: number
+}
+
 export interface ChannelState extends ChannelFacts {
   /** The person's own marks. */
   delivered: number
   read: number
-  /** Messages of others after `read`, without edits, deletions and thread-only replies; at most `limits.unreadMessages`. */
+  /** Messages of others after `read`, without deleted ones and thread-only replies; at most `limits.unreadMessages`. */
   unread: number
-  /** Sequences of the messages after `read` that mention this person, ascending; the newest `limits.unreadMessages`. Absent: none. */
+  /** The sequences that `unread` counts, ascending and also beyond its limit. Absent: none. */
+  unreadRanges?: SequenceRange[]
+  /** Sequences of the messages with an unread mention of this person, ascending; the newest `limits.unreadMessages`. Absent: none. */
   mentions?: number[]
+  /** By sequence, for those of `mentions` that can be unread although `read` has passed their message. */
+  mentionDetails?: Record<number, MentionDetails>
   /** Whether this person may send here. */
   mayPost: boolean
   /** Set when this person may pin and unpin messages here. */

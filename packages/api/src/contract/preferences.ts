@@ -8,7 +8,9 @@ export interface UnreadThread {
   root: number
   first: number
   last: number
-  /** The newest unread reply that mentions the user. */
+  /** Only the replies and edits from this sequence on are unread. Default: `first`. */
+  since?: number
+  /** An unread reply that mentions the user. `ChannelState.mentions` has all of them. */
   mention?: number
 }
 
@@ -25,7 +27,14 @@ export interface ChannelPreferences {
   unreadThreads?: UnreadThread[]
 }
 
-/** Whether a thread-only reply, or the one that an edit changes, is unread. The channel's read receipt passes it unseen. */
+/** Whether a thread-only reply is unread, or the text that it got from `edit`. The channel's read receipt passes both unseen. */
+export const isUnreadInThread = (
+  { root, seq, edit }: { root: number | undefined; seq: number; edit: number },
+  { unreadThreads = [] }: ChannelPreferences,
+): boolean =>
+  unreadThreads.some((thread) => thread.root === root && thread.first <= seq && (thread.since ?? 0) <= edit)
+
+/** As `isUnreadInThread`, for the entry of a reply or of an edit. */
 export function isUnreadReply(
   entry: {
     kind: string
@@ -33,10 +42,10 @@ export function isUnreadReply(
     target?: number | undefined
     data?: { thread?: { root: number } } | undefined
   },
-  { unreadThreads = [] }: ChannelPreferences,
+  preferences: ChannelPreferences,
 ): boolean {
   const seq = entry.kind === 'edit' ? (entry.target ?? 0) : entry.seq
-  return unreadThreads.some(({ root, first }) => root === entry.data?.thread?.root && first <= seq)
+  return isUnreadInThread({ root: entry.data?.thread?.root, seq, edit: entry.seq }, preferences)
 }
 
 /** The fields of a `prefer` frame; absent ones stay as they are. */

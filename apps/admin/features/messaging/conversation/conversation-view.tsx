@@ -1,4 +1,5 @@
 'use client'
+import { lastRead } from '@holdfast/api/client/unread'
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { t } from '@lingui/core/macro'
@@ -12,7 +13,6 @@ import { failureOf } from '../../../lib/errors.ts'
 import { ChannelMark, channelTitle, stateWords } from '../../../live/channels/channel-looks.tsx'
 import { hasRow } from '../../../live/channels/conversation.ts'
 import { unreadLineOf } from '../../../live/channels/preferences.ts'
-import { lastRead } from '../../../live/channels/unread.ts'
 import { useMembers, useReceipts } from '../../../live/channels/use-members.ts'
 import { useUnreadMark } from '../../../live/channels/use-preferences.ts'
 import { noneWaiting } from '../../../live/live-state.ts'
@@ -23,7 +23,6 @@ import { usePeerPresence } from '../../../live/presence/use-presence.ts'
 import { useIsWatched, useLive, useMessaging } from '../../../live/use-messaging.tsx'
 import { StatusMark } from '../../identity/profile/status-mark.tsx'
 import { useWriting } from '../composer/use-writing.tsx'
-import { markMentionsSeen } from '../mentions/seen-mentions.ts'
 import { BackButton } from '../panes/back-button.tsx'
 import { Loading } from '../panes/nothing-open.tsx'
 import { useAlarmSlots } from '../slots/alarm-slots.ts'
@@ -124,7 +123,7 @@ export const ConversationView = memo(function ConversationView(props: Conversati
     const { shown, isAtEnd } = view.current
     const [first, last] = [shown[0], shown.at(-1)]
     messaging.reading.markShown(id, shown)
-    markMentionsSeen(messaging.state, id, shown)
+    if (isAtEnd && waiting.length > 0) messaging.reading.markQueuedShown(id)
     const now = messaging.state.channels.get(id)
     if (!isAtEnd || isStored || now === undefined || first === undefined || last === undefined) return
     if (lastRead(now) >= first - 1) return
@@ -132,7 +131,7 @@ export const ConversationView = memo(function ConversationView(props: Conversati
       now.unread < limits.unreadMessages ? Math.min(now.unread, first - 1 - lastRead(now)) : now.unread
     if (count > 0) setSkipped((known) => known ?? { after: lastRead(now), count })
     void messaging.reading.markSkipped(id, last)
-  }, [isWatched, hasUrgent, isAttended, isStored, messaging, id])
+  }, [isWatched, hasUrgent, isAttended, isStored, messaging, id, waiting])
   useEffect(noteShown, [noteShown])
 
   const tried = useCallback(

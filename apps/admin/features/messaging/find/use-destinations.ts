@@ -5,6 +5,7 @@ import { useMutation, useQuery } from '@tanstack/react-query'
 import { useMemo } from 'react'
 import { api, trpc } from '../../../lib/api.ts'
 import { channelTitle } from '../../../live/channels/channel-looks.tsx'
+import { useChannelFlags } from '../../../live/channels/use-preferences.ts'
 import { useDirectory } from '../../../live/people/use-directory.ts'
 import { useLive } from '../../../live/use-messaging.tsx'
 import type { Destination } from './destinations.ts'
@@ -28,6 +29,7 @@ async function loadChannels(signal: AbortSignal): Promise<ChannelView[]> {
 export function useDestinations(): Destination[] {
   const channels = useLive((state) => state.channels)
   const me = useLive((state) => state.me?.id)
+  const flagsOf = useChannelFlags()
   const { people } = useDirectory()
   const { data: listed } = useQuery({
     queryKey: [...trpc.channels.list.queryKey(), 'destinations'],
@@ -48,7 +50,7 @@ export function useDestinations(): Destination[] {
           title: channelTitle(channel),
           name: channel.peer?.name ?? channel.name,
           ...(channel.peer && { person: channel.peer }),
-          unread: channel.unread,
+          unread: flagsOf(channel).unread,
           isArchived: channel.archived,
           lastAt: channel.last?.at ?? 0,
         }),
@@ -70,7 +72,7 @@ export function useDestinations(): Destination[] {
         .filter(({ id, kind, archived }) => kind === 'open' && !archived && !channels.has(id))
         .map(({ id, kind, title, name }): Destination => ({ ...idle, type: 'open', id, kind, title, name })),
     ]
-  }, [channels, me, people, listed])
+  }, [channels, flagsOf, me, people, listed])
 }
 
 /** Opens a destination, after starting the direct conversation or joining the channel. */

@@ -5,15 +5,14 @@ import { AtIcon } from '@patternfly/react-icons/dist/esm/icons/at-icon'
 import { closePanel, openPanel } from '../../../components/chat/panel-address.ts'
 import { SidebarLink } from '../../../components/chat/sidebar-link.tsx'
 import { usePageQuery } from '../../../lib/navigation/page-query.ts'
+import { mentionCountOf } from '../../../live/channels/counts.ts'
 import { unreadText } from '../../../live/channels/unread.ts'
 import { useLiveOr } from '../../../live/use-messaging.tsx'
-import { useUnreadMentions } from './seen-mentions.ts'
 
 export function useMentionCount(): number {
-  const unreadMentions = useUnreadMentions()
-  return useLiveOr(0, ({ channels }) =>
-    [...channels.values()].reduce(
-      (sum, channel) => sum + (channel.archived ? 0 : unreadMentions(channel).size),
+  return useLiveOr(0, (state) =>
+    [...state.channels.values()].reduce(
+      (sum, channel) => sum + (channel.archived ? 0 : mentionCountOf(state, channel)),
       0,
     ),
   )
@@ -43,7 +42,7 @@ export function MentionBadge({
   channel: ChannelState
   className: string | undefined
 }) {
-  const count = useUnreadMentions()(channel).size
+  const count = useLiveOr(0, (state) => mentionCountOf(state, channel))
   if (count === 0) return null
   return (
     <span className={className} data-tone="mention">

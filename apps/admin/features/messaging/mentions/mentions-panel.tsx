@@ -9,11 +9,11 @@ import { SidePanel } from '../../../components/chat/side-panel.tsx'
 import { api, trpc } from '../../../lib/api.ts'
 import { formatDateTime } from '../../../lib/format.ts'
 import { channelTitle } from '../../../live/channels/channel-looks.tsx'
+import { queuedKey, unseenMentions } from '../../../live/channels/counts.ts'
 import type { LiveState } from '../../../live/live-state.ts'
 import { useLive } from '../../../live/use-messaging.tsx'
 import { usePlainText } from '../rich-text/use-tree.ts'
 import css from './mentions.module.css'
-import { useUnreadMentions } from './seen-mentions.ts'
 
 const pageMentions = 50
 const shownCharacters = 400
@@ -63,8 +63,11 @@ function Mention({ mention }: { mention: MentionView }) {
   const { seq, at, fromName } = mention
   const channel = useLive((state) => state.channels.get(mention.channel))
   const text = usePlainText(mention)
-  const unreadMentions = useUnreadMentions()
-  const isUnread = seq === 0 || channel === undefined || unreadMentions(channel).has(seq)
+  const isUnread = useLive((state) =>
+    seq === 0
+      ? !state.seen.has(queuedKey(state, mention))
+      : channel !== undefined && unseenMentions(state, channel).includes(seq),
+  )
   return (
     <li>
       <button type="button" data-unread={isUnread} onClick={() => showMessage(mention.channel, seq || null)}>

@@ -4,7 +4,7 @@ import { ArrowLeftIcon } from '@patternfly/react-icons/dist/esm/icons/arrow-left
 import { IconButton } from '../../../components/chat/icon-button.tsx'
 import css from '../../../components/chat/messages.module.css'
 import { Tag } from '../../../components/chat/tag.tsx'
-import { allUnread } from '../../../live/channels/preferences.ts'
+import { allUnread } from '../../../live/channels/counts.ts'
 import { unreadText } from '../../../live/channels/unread.ts'
 import { useLive } from '../../../live/use-messaging.tsx'
 import { UrgentMark } from '../urgent/urgent-mark.tsx'

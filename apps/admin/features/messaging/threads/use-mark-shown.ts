@@ -2,7 +2,6 @@
 import { useCallback, useEffect, useRef, useState } from 'react'
 import { unreadThreadsOf } from '../../../live/channels/preferences.ts'
 import { useIsWatched, useLive, useMessaging } from '../../../live/use-messaging.tsx'
-import { markMentionsSeen } from '../mentions/seen-mentions.ts'
 import { useUrgentCount } from '../urgent/use-urgent.ts'
 import { useIsAttended } from '../urgent/use-urgent-opening.ts'
 
@@ -34,7 +33,6 @@ export function useMarkShown(
       onScreen.current = sequences
       if (!isReading) return
       messaging.reading.markShown(channel, sequences)
-      markMentionsSeen(messaging.state, channel, sequences)
       setSeen((before) => Math.max(before, ...sequences))
     },
     [messaging, channel, isReading],

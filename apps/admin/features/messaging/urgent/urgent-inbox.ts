@@ -10,6 +10,7 @@
  */
 
 import type { Client } from '@holdfast/api/client'
+import { lastRead } from '@holdfast/api/client/unread'
 import { type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
@@ -18,7 +19,6 @@ import { createStore } from 'zustand'
 import { nodeNow } from '../../../lib/clock.ts'
 import type { Items } from '../../../lib/storage/items.ts'
 import { waitsForReading } from '../../../live/channels/read-receipts.ts'
-import { lastRead } from '../../../live/channels/unread.ts'
 import type { LiveState, WaitingMessage } from '../../../live/live-state.ts'
 import { StoredKeys } from '../../../live/offline/stored-keys.ts'
 

@@ -46,6 +46,17 @@ test('mentions reach members only, at the core and at an edge node during an out
   await eventually('the receipt is stored', async () => (await inboxOf(bo, true)).length === 2)
   const { channels } = await (await core.raw()).authenticate(bo.token)
   expect(channels.find(({ id }) => id === channel)?.mentions).toEqual([3, 4])
+  const membership = { id: night.id, members: [bo.id] }
+  await core.owner.api.groups.removeMembers.mutate(membership)
+  await listening.next(
+    'channel',
+    (frame) => frame.change === 'updated' && `${frame.channel.mentions}` === '4',
+  )
+  await core.owner.api.groups.addMembers.mutate(membership)
+  await listening.next(
+    'channel',
+    (frame) => frame.change === 'updated' && `${frame.channel.mentions}` === '3,4',
+  )
 
   const edge = await shared.edge()
   const [annas, bos] = [await terminal(edge.node, anna.name), await terminal(edge.node, bo.name)]
@@ -54,6 +65,10 @@ test('mentions reach members only, at the core and at an edge node during an out
   const { person: user } = await site.authenticate(boAtSite.token)
   await annas('edit', channel, '2', `**now** @${bo.name}`, '--markdown')
   await annas('delete', channel, '4')
+  // The edit has added a mention to a message that was read.
+  listening.send({ t: 'mark', channel, read: 4 })
+  await eventually('the receipt is at the site', async () => (await inboxOf(boAtSite, true)).length === 1)
+  expect(await inboxOf(boAtSite, true)).toEqual([`2 **now** @${bo.name}`])
   expect(await inboxOf(boAtSite)).toEqual([
     `3 @${night.name}`,
     `2 **now** @${bo.name}`,

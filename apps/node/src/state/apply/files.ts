@@ -28,6 +28,7 @@ import { append } from './entries.ts'
 import { type MessageWithFiles, scrubFileNames } from './erased-files.ts'
 import { addToSum, forgetUnused, releaseFiles, releaseUnshown, withPreview } from './file-release.ts'
 import { followOriginal } from './references.ts'
+import { hasExactThreads, unmarkReply } from './unread-threads.ts'
 
 /** Messages that lose their files by one command, so that no batch stops the writer for long. */
 const expiredMessages = 500
@@ -330,6 +331,7 @@ const remove: Handler<{ id: string; entry: string }> = (applying, { id, entry },
     )
     releaseUnshown(applying, key, left)
     if (text === '') cancelAlarmOf(applying, key, formerData, actor)
+    if (text === '' && hasExactThreads(applying)) unmarkReply(applying, channel, { key, data: formerData })
     if (text === '' && applying.run('DELETE FROM pin WHERE key = ?', key).changes > 0)
       applying.changed('channel', channel.id)
     followOriginal(applying, { key, body, data: formerData })

@@ -8,60 +8,27 @@ import { admitRewrite, type Participant } from '../conversation.ts'
 import { messageKey } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import { liveMessage, noSuchMessage, type TargetRow, targetSql } from '../operations/target.ts'
-import { type AccountPreferences, accountScope, preferenceSql } from '../preferences.ts'
+import { type AccountPreferences, accountScope } from '../preferences.ts'
 import { idSql } from '../record-key.ts'
 import type { Stored } from './entries.ts'
+import { readPreferences, writePreferences } from './preference-rows.ts'
+import { withThreadReadUpTo } from './unread-threads.ts'
 
 export function applyPreference(applying: Applying, { target, data }: Operation, by: Participant): Stored {
   const { channel, person } = by
-  const before = read<ChannelPreferences>(applying, person.id, channel.id)
+  const before = readPreferences<ChannelPreferences>(applying, person.id, channel.id)
   const seq = target ?? 0
   if (data?.saved === true && !before.saved?.includes(seq)) admitSaving(applying, seq, by)
   if (Number(data?.unreadFrom) > channel.head) throw noSuchMessage(Number(data?.unreadFrom))
-  const after = withChange(before, { ...data, seq })
-  if (JSON.stringify(after) !== JSON.stringify(before)) write(applying, person.id, channel.id, after)
+  const after = withThreadReadUpTo(
+    applying,
+    by,
+    withChange(before, { ...data, seq }),
+    Number(data?.threadRead ?? 0),
+  )
+  if (JSON.stringify(after) !== JSON.stringify(before))
+    writePreferences(applying, person.id, channel.id, after)
   return { seq }
-}
-
-export function markThreadUnread(
-  applying: Applying,
-  personId: string,
-  { channelId, root, seq, isMention }: { channelId: string; root: number; seq: number; isMention: boolean },
-): void {
-  const { unreadThreads = [], ...rest } = read<ChannelPreferences>(applying, personId, channelId)
-  const known = unreadThreads.find((thread) => thread.root === root) ?? { root, first: seq, last: seq }
-  // An edit marks an earlier reply.
-  const marked = {
-    ...known,
-    first: Math.min(known.first, seq),
-    last: Math.max(known.last, seq),
-    ...(isMention && { mention: seq }),
-  }
-  const threads = [...unreadThreads.filter((thread) => thread.root !== root), marked]
-  write(applying, personId, channelId, { ...rest, unreadThreads: threads.slice(-limits.unreadThreads) })
-}
-
-/**
- * Takes a reply out of a user's unread threads.
- * @param remaining the sequences of the thread's other thread-only replies from `first` to `last`, in order
- */
-export function unmarkThreadReply(
-  applying: Applying,
-  personId: string,
-  { channelId, root, seq }: { channelId: string; root: number; seq: number },
-  remaining: (first: number, last: number) => number[],
-): void {
-  const { unreadThreads = [], ...rest } = read<ChannelPreferences>(applying, personId, channelId)
-  const known = unreadThreads.find((thread) => thread.root === root)
-  if (known === undefined || ![known.first, known.last, known.mention].includes(seq)) return
-  const unread = remaining(known.first, known.last)
-  const [first, last] = [unread[0], unread.at(-1)]
-  const threads = unreadThreads.flatMap((thread) => {
-    if (thread !== known) return thread
-    if (first === undefined || last === undefined) return []
-    return { root, first, last, ...(known.mention && known.mention !== seq && { mention: known.mention }) }
-  })
-  write(applying, personId, channelId, { ...rest, ...(threads.length > 0 && { unreadThreads: threads }) })
 }
 
 function admitSaving(applying: Applying, seq: number, by: Participant): void {
@@ -76,8 +43,8 @@ function admitSaving(applying: Applying, seq: number, by: Participant): void {
 function changeAccount(applying: Applying, personId: string, change: object): void {
   if (applying.directory.people.get(personId)?.status !== 'active')
     refuse('session-ended', msg`This account is not active.`)
-  const before = read<AccountPreferences>(applying, personId, accountScope)
-  write(applying, personId, accountScope, { ...before, ...change })
+  const before = readPreferences<AccountPreferences>(applying, personId, accountScope)
+  writePreferences(applying, personId, accountScope, { ...before, ...change })
 }
 
 const setQuietHours: Handler<{ quietHours: QuietHours | null }> = (applying, { quietHours }, actor) =>
@@ -94,16 +61,6 @@ export function dropPreferences(applying: Applying, personId: string, channelId?
   const sql = `DELETE FROM preference WHERE personId = ? AND channelId = coalesce(?, channelId) RETURNING ${idSql('preference')} AS id`
   for (const { id } of applying.all<{ id: string }>(sql, personId, channelId ?? null))
     applying.changed('preference', id)
-}
-
-const read = <Value>(applying: Applying, personId: string, channelId: string): Value =>
-  JSON.parse(applying.get<{ value: string }>(preferenceSql, personId, channelId)?.value ?? '{}')
-
-/** A row stays when it is empty again: a deletion would be sent to every edge node, not only to those of the user. */
-function write(applying: Applying, personId: string, channelId: string, value: object): void {
-  const sql = 'INSERT OR REPLACE INTO preference (personId, channelId, value) VALUES (?, ?, ?)'
-  applying.run(sql, personId, channelId, JSON.stringify(value))
-  applying.changed('preference', `${personId} ${channelId}`)
 }
 
 export const preferenceHandlers = {

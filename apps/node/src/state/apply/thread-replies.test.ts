@@ -41,7 +41,7 @@ test('a thread stays unread for its participants until they have read its last r
     notifies(entry, { personId: idOf('p', no), isDirect: false, isMentioned: false }, 0)
   expect([1, 2].map(isNotified)).toEqual([false, true])
   perform(2, { t: 'prefer', body: undefined, threadRead: 4 })
-  expect([1, 2, 3].map(unread)).toEqual([undefined, [{ root: 3, first: 4, last: 5 }], undefined])
+  expect([1, 2, 3].map(unread)).toEqual([undefined, [{ root: 3, first: 5, last: 5 }], undefined])
   perform(2, { t: 'prefer', body: undefined, threadRead: 5 })
   reply(3, 4, { id: 'retried' })
   expect(unread(2)).toBeUndefined()
@@ -77,7 +77,7 @@ test('regression: a mention that an edit adds marks the thread, and @channel mov
   reply(2, 3)
   const edit = { t: 'edit', seq: 4, mentions: { people: [idOf('p', 3)] } }
   perform(2, edit)
-  expect(unread(3)).toEqual([{ root: 3, first: 4, last: 4, mention: 4 }])
+  expect(unread(3)).toEqual([{ root: 3, first: 4, last: 4, since: 5, mention: 4 }])
   perform(3, { t: 'prefer', body: undefined, threadRead: 4 })
   perform(2, edit)
   expect(unread(3)).toBeUndefined()

@@ -10,20 +10,16 @@ import { messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import type { Stored } from './entries.ts'
 import { applyDelete, applyEdit, type OnMessage } from './messages.ts'
-import { markThreadUnread, unmarkThreadReply } from './preferences.ts'
+import { dataOf, hasExactThreads, markThreadUnread, mentionedBy, unmarkReply } from './unread-threads.ts'
 
 const threadLimits = {
   /** Rows read to find the root, and again to find the participants. */
   scannedMessages: 200,
   /** Each recipient costs 1 replicated row per reply. */
   recipients: 100,
-  /** Rows read to find a user's other unread replies after a deletion. Beyond it, the thread stays unread. */
-  unreadSpan: 1_000,
 } as const
 
 type ThreadRow = Row<'message', 'key' | 'sender' | 'target' | 'data'>
-
-const dataOf = ({ data }: Pick<ThreadRow, 'data'>): MessageData => JSON.parse(data ?? '{}')
 
 /** Stores a message through `append`; a thread-only reply gets `data.thread`. */
 export function withThread(
@@ -60,43 +56,31 @@ export const editWithThread: OnMessage = (applying, operation, on) => {
   if (thread === undefined) return applyEdit(applying, operation, on)
   const after: MessageData = operation.data ?? {}
   const known = new Set(mentionedBy(applying, before))
-  const added = otherReaders(applying, on, mentionedBy(applying, after)).filter((id) => !known.has(id))
+  const mentioned = mentionedBy(applying, after)
+  const added = otherReaders(applying, on, mentioned).filter((id) => !known.has(id))
   if (after.mentions?.channel || added.length > threadLimits.recipients) {
     const moved = applyEdit(applying, operation, { ...on, row: { ...on.row, data: JSON.stringify(before) } })
-    unmarkReply(applying, on, on.row)
+    unmarkReply(applying, on.channel, on.row)
     return moved
   }
   const stored = applyEdit(applying, operation, on)
-  const mark = { channelId: on.channel.id, root: thread.root, seq: seqOf(on.row.key), isMention: true }
+  const mark = {
+    channelId: on.channel.id,
+    root: thread.root,
+    seq: seqOf(on.row.key),
+    isMention: true,
+    edit: stored.seq,
+  }
   for (const id of added) markThreadUnread(applying, id, mark)
+  const removed = [...known.difference(new Set(mentioned))]
+  if (hasExactThreads(applying)) unmarkReply(applying, on.channel, on.row, removed)
   return stored
 }
 
 export const deleteWithThread: OnMessage = (applying, operation, on) => {
   const stored = applyDelete(applying, operation, on)
-  unmarkReply(applying, on, on.row)
+  unmarkReply(applying, on.channel, on.row)
   return stored
-}
-
-/** @param reply the row as it was before it was deleted or moved to the channel */
-function unmarkReply(
-  applying: Applying,
-  { channel }: Participant,
-  reply: Pick<ThreadRow, 'key' | 'data'>,
-): void {
-  const data = dataOf(reply)
-  if (data.thread === undefined) return
-  const { root, participants = [] } = data.thread
-  const sql = `SELECT key FROM message
-    WHERE key BETWEEN ? AND ? AND kind = 0 AND sender != ? AND json_extract(data, '$.thread.root') = ? ORDER BY key`
-  const mark = { channelId: channel.id, root, seq: seqOf(reply.key) }
-  for (const id of new Set([...participants, ...mentionedBy(applying, data)]))
-    unmarkThreadReply(applying, id, mark, (first, last) => {
-      if (last - first > threadLimits.unreadSpan) return [first, last]
-      const range = [first, last].map((seq) => messageKey(channel.no, seq))
-      const reader = applying.directory.people.get(id)?.no ?? 0
-      return applying.all<Row<'message', 'key'>>(sql, ...range, reader, root).map(({ key }) => seqOf(key))
-    })
 }
 
 function otherReaders({ directory }: Applying, by: Participant, ids: string[]): string[] {
@@ -140,11 +124,4 @@ function participantsOf(applying: Applying, root: ThreadRow, { channel }: Partic
     const { mentions, thread } = dataOf(row)
     return [idOf(row.sender), ...(mentions?.people ?? []), ...(thread?.participants ?? [])]
   })
-}
-
-function mentionedBy(applying: Applying, { mentions = {} }: MessageData): string[] {
-  const { people = [], groups = [], repliedTo } = mentions
-  const sql = 'SELECT personId FROM group_member WHERE groupId = ?'
-  const members = groups.flatMap((id) => applying.all<Row<'group_member', 'personId'>>(sql, id))
-  return [...people, ...members.map(({ personId }) => personId), ...(repliedTo ? [repliedTo] : [])]
 }

@@ -1,9 +1,7 @@
 import type { ChannelFacts, ChannelView } from '@holdfast/api/contract/channels'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
-import { limits } from '@holdfast/api/contract/limits'
 import type { MemberReceipt } from '@holdfast/api/contract/messages'
 import { searchText } from '@holdfast/api/contract/name-text'
-import { kindNumber, kindsWith } from '@holdfast/api/contract/operations'
 import { type ChannelPreferences, isUnreadReply } from '@holdfast/api/contract/preferences'
 import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
@@ -11,41 +9,18 @@ import { factsOf, firstReadable, may, mayRead } from '../../../state/conversatio
 import { isDirectGroup, peerIdOf, peopleIn } from '../../../state/direct-pairs.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { retentionDaysOf } from '../../../state/facility-settings.ts'
-import { notImportedSql } from '../../../state/imports/imported.ts'
 import { isProvisional, messageKey, seqOf } from '../../../state/keys.ts'
-import { MentionRows } from '../../../state/mention-rows.ts'
-import { inChannelSql } from '../../../state/operations/thread-only-sql.ts'
 import { type AccountPreferences, accountScope, preferenceSql } from '../../../state/preferences.ts'
 import { SourceMarks } from '../../../state/sources.ts'
 import { currentTimeline, isWhole, sharedWith } from '../../../state/timelines.ts'
 import { JoinTimes } from './join-times.ts'
 import { activityTimes, LastMessages } from './last-messages.ts'
+import { type Scan, scanFor, UnreadCounts } from './unread-counts.ts'
 
 type ReceiptRow = Row<'mark', 'channelNo' | 'delivered' | 'read'>
 
-interface NewerRow {
-  entries: number
-  messages: number
-}
-/** Entries that may still be looked at. */
-interface Scan {
-  left: number
-  /** The same for messages with mentions, which are counted apart. */
-  mentionsLeft?: number
-  /** The person's groups, once they were needed. */
-  groups?: string[]
-}
-
-/**
- * Entries looked at to count the unread messages of one channel, and of all channels of one person; a query that finds
- * few costs as much as `queryEntries`.
- */
-const unreadScan = {
-  channelEntries: 200,
-  channelMentions: 500,
-  personEntries: 5000,
-  queryEntries: 25,
-} as const
+/** The newest entries that `backlog` examines. */
+const backlogEntries = 200
 
 /** How people see channels: live, in `ready` and `channel` frames, and through the API. */
 export class ChannelViews {
@@ -57,11 +32,10 @@ export class ChannelViews {
   private readonly ofChannel: Database.Statement
   private readonly ofMembers: Database.Statement<[string, number], [number, number, number]>
   private readonly groups: Database.Statement
-  private readonly newer: Database.Statement
   private readonly lastMessages: LastMessages
   private readonly pins: Database.Statement
   private readonly preferences: Database.Statement<[string, string], { value: string }>
-  private readonly mentionRows: MentionRows
+  private readonly counts: UnreadCounts
 
   constructor(directory: Directory, db: Database.Database) {
     this.directory = directory
@@ -76,11 +50,7 @@ export class ChannelViews {
     this.ofMembers = db.prepare(
       'SELECT personNo, delivered, read FROM json_each(?) CROSS JOIN mark ON personNo = value AND channelNo = ?',
     )
-    this.newer = db.prepare(
-      `SELECT count(*) AS entries, count(*) FILTER (WHERE kind IN (${[...kindsWith('isUnread'), kindNumber('notice')]}) AND sender <> ? AND ${notImportedSql} AND ${inChannelSql}) AS messages
-       FROM (SELECT sender, kind, data FROM message WHERE key > ? AND key <= ? ORDER BY key LIMIT +?)`,
-    )
-    this.mentionRows = new MentionRows(db)
+    this.counts = new UnreadCounts(db)
     this.pins = db.prepare('SELECT key FROM pin WHERE key > ? AND key < ? ORDER BY key').pluck()
     this.preferences = db.prepare(preferenceSql)
     this.groups = db.prepare('SELECT groupId FROM channel_group WHERE channelId = ?').pluck()
@@ -101,7 +71,7 @@ export class ChannelViews {
     const receipts = new Map(
       (this.ofPerson.all(person.no) as ReceiptRow[]).map((mark) => [mark.channelNo, mark]),
     )
-    const scan = { left: unreadScan.personEntries }
+    const scan = this.scanOf(person)
     const shared = timeline === undefined ? null : sharedWith(this.db, timeline)
     return [...this.directory.channelsOf(person.no)].map((channel) => ({
       ...this.state(channel, person, { mark: receipts.get(channel.no), scan }),
@@ -124,8 +94,18 @@ export class ChannelViews {
     const channel = this.directory.channels.get(channelId)
     const person = this.directory.peopleByNo.get(personNo)
     if (!person || !channel || !mayRead(channel, personNo)) return null
-    const scan = { left: unreadScan.channelEntries }
-    return this.state(channel, person, { mark: this.mark(channel.no, personNo), scan })
+    return this.state(channel, person, { mark: this.mark(channel.no, personNo), scan: this.scanOf(person) })
+  }
+
+  /** The channels in which a user has other unread mentions than with the groups that they had before. */
+  withOtherMentions(person: PersonRecord, previousGroups: readonly string[]): ChannelState[] {
+    const scan = scanFor(person, () => previousGroups)
+    const mentionsOf = ({ mentions, mentionDetails }: Partial<ChannelState>) =>
+      JSON.stringify([mentions, mentionDetails])
+    return this.all(person).filter((state) => {
+      const channelNo = this.directory.channels.get(state.id)?.no ?? 0
+      return mentionsOf(state) !== mentionsOf(this.counts.of(channelNo, state, scan))
+    })
   }
 
   /** The channel for the API. */
@@ -165,9 +145,7 @@ export class ChannelViews {
   backlog({ no, head }: ChannelRecord, personNo: number): number {
     const delivered = this.mark(no, personNo)?.delivered ?? 0
     const sql = 'SELECT count(*) FROM message WHERE key > ? AND key <= ? AND kind <> 0'
-    const range = [Math.max(delivered, head - unreadScan.channelEntries), head].map((seq) =>
-      messageKey(no, seq),
-    )
+    const range = [Math.max(delivered, head - backlogEntries), head].map((seq) => messageKey(no, seq))
     return (
       head -
       delivered -
@@ -216,26 +194,22 @@ export class ChannelViews {
     { mark, scan }: { mark: ReceiptRow | undefined; scan: Scan },
   ): ChannelState {
     const facts = channelFacts(channel, person)
+    const preferences = this.channelPreferences(person.id, channel.id)
+    const read = mark?.read ?? 0
     const state: ChannelState = {
       ...facts,
       delivered: mark?.delivered ?? 0,
-      read: mark?.read ?? 0,
-      unread: this.unread(
-        { no: channel.no, head: channel.head, floor: facts.floor },
-        { personNo: person.no, read: mark?.read ?? 0, scan },
-      ),
+      read,
+      ...this.counts.of(channel.no, { head: facts.head, floor: facts.floor, read, preferences }, scan),
       mayPost: may('send', channel, person),
     }
-    const mentions = state.read < state.head ? this.unreadMentions(channel.no, state, person, scan) : []
-    if (mentions.length > 0) state.mentions = mentions
     if (may('pin', channel, person)) state.mayPin = true
     const pins = this.pins.all(
       messageKey(channel.no, facts.floor - 1),
       messageKey(channel.no + 1, 0),
     ) as number[]
     if (pins.length > 0) state.pins = pins.map(seqOf)
-    const preferences = this.preferences.get(person.id, channel.id)?.value ?? '{}'
-    if (preferences !== '{}') state.preferences = JSON.parse(preferences)
+    if (Object.keys(preferences).length > 0) state.preferences = preferences
     const peer = channel.kind === 'direct' ? this.peerOf(channel, person) : undefined
     if (peer) state.peer = peer
     if (isDirectGroup(channel)) state.peers = this.othersIn(channel, person.id)
@@ -243,45 +217,8 @@ export class ChannelViews {
     return state
   }
 
-  private unreadMentions(
-    channelNo: number,
-    { read, floor }: ChannelState,
-    { id }: PersonRecord,
-    scan: Scan,
-  ): number[] {
-    scan.groups ??= this.directory.groupIdsOf(id)
-    scan.mentionsLeft ??= unreadScan.personEntries
-    const rows = Math.min(unreadScan.channelMentions, Math.max(scan.mentionsLeft, unreadScan.queryEntries))
-    const { found, scanned } = this.mentionRows.find(
-      { id, groups: scan.groups },
-      { channelNo, after: Math.max(read, floor - 1), scan: rows },
-      limits.unreadMessages,
-    )
-    scan.mentionsLeft -= scanned
-    return found.map(({ key }) => seqOf(key)).reverse()
-  }
-
-  /** Messages of others after the read mark. What the scan does not reach counts as such: nothing unread is hidden. */
-  private unread(
-    channel: Pick<ChannelRecord, 'no' | 'floor' | 'head'>,
-    of: { personNo: number; read: number; scan: Scan },
-  ): number {
-    const read = Math.max(of.read, channel.floor - 1)
-    const newer = channel.head - read
-    if (newer <= 0) return 0
-    const limit = Math.min(unreadScan.channelEntries, of.scan.left)
-    const { entries, messages } =
-      limit > 0
-        ? (this.newer.get(
-            of.personNo,
-            messageKey(channel.no, read),
-            messageKey(channel.no, channel.head),
-            limit,
-          ) as NewerRow)
-        : { entries: 0, messages: 0 }
-    of.scan.left -= Math.max(entries, unreadScan.queryEntries)
-    const beyond = entries < limit ? 0 : newer - entries
-    return Math.min(limits.unreadMessages, messages + beyond)
+  private scanOf(person: PersonRecord): Scan {
+    return scanFor(person, () => this.directory.groupIdsOf(person.id))
   }
 
   private othersIn(channel: ChannelRecord, personId: string): NonNullable<ChannelState['peers']> {

@@ -34,16 +34,14 @@ export class MentionInbox {
   ): Promise<{ mentions: MentionView[]; more: boolean }> {
     const { directory, searcher, views, budgets } = this.#o
     const user = { id, groups: directory.groupIdsOf(id) }
-    const readOf = (channel: { id: string; no: number }) => {
-      const { unreadThreads = [] } = views.channelPreferences(id, channel.id)
-      const inThreads = unreadThreads.flatMap(({ first, mention }) => (mention ? first - 1 : []))
-      return Math.min(views.mark(channel.no, no)?.read ?? 0, ...inThreads)
-    }
-    const channels = [...directory.channelsOf(no)].map((channel) => ({
-      id: channel.id,
-      channelNo: channel.no,
-      after: Math.max(firstReadable(channel, no) - 1, unread ? readOf(channel) : 0),
-    }))
+    const person = directory.peopleByNo.get(no)
+    const states = new Map((person ? views.all(person) : []).map((state) => [state.id, state]))
+    const channels = [...directory.channelsOf(no)].map((channel) => {
+      const { read = 0, mentions = [] } = states.get(channel.id) ?? {}
+      const beforeUnread = Math.min(read, (mentions[0] ?? Infinity) - 1)
+      const after = Math.max(firstReadable(channel, no) - 1, unread ? beforeUnread : 0)
+      return { id: channel.id, channelNo: channel.no, after }
+    })
     budgets.demand('searching', id, 0)
     const { entries, more, ms } = await searcher.askFor(id, 'mentions', { user, channels, limit })
     budgets.spend('searching', id, ms)
@@ -54,7 +52,7 @@ export class MentionInbox {
       if (channel === undefined || !mayRead(channel, no) || !mentionsUser(entry, user)) return []
       const channelTitle = views.title(channel, id)
       const fromName = directory.people.get(entry.from)?.displayName ?? entry.from
-      const isRead = views.hasRead(entry, no)
+      const isRead = views.hasRead(entry, no) && !states.get(channel.id)?.mentions?.includes(entry.seq)
       return unread && isRead ? [] : [{ ...entry, channelTitle, fromName, unread: !isRead }]
     })
     return { mentions: mentions.slice(0, limit), more: more || mentions.length > limit }
