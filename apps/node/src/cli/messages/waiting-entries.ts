@@ -8,14 +8,18 @@ type Show = (entry: WaitingEntry) => Promise<void>
 export class WaitingEntries {
   /** By sender and id, each with the promise that it was shown. */
   readonly #entries = new Map<string, { entry: WaitingEntry; shown: Promise<void> | null }>()
+  /** Showing an entry may first look up a name, so each waits for the one before it. */
+  #previous: Promise<unknown> = Promise.resolve()
   #begun: { channel: string; show: Show } | null = null
 
   /** From the beginning of the connection: what waits is told first. */
   hear(client: Pick<Client, 'on'>): void {
     client.on('pending', ({ t: _, refused, applied, sign: __, ...entry }) => {
       const key = keyOf(entry)
-      if (refused || applied) this.#entries.delete(key)
-      else if (!this.#entries.has(key)) this.#entries.set(key, { entry, shown: null })
+      const hasEnded = refused || applied
+      // An entry that is queued while this client connects can precede the node's list, which then repeats it in its place.
+      if (hasEnded || this.#entries.get(key)?.shown === null) this.#entries.delete(key)
+      if (!hasEnded && !this.#entries.has(key)) this.#entries.set(key, { entry, shown: null })
       void this.#showAll()
     })
   }
@@ -42,7 +46,10 @@ export class WaitingEntries {
     const here = [...this.#entries.values()].filter(
       ({ entry }) => entry.channel === channel && entry.kind !== 'preference',
     )
-    for (const each of here) each.shown ??= show(each.entry)
+    for (const each of here.filter(({ shown }) => shown === null)) {
+      each.shown = this.#previous.then(() => show(each.entry))
+      this.#previous = each.shown.catch(() => {})
+    }
     return Promise.all(here.map(({ shown }) => shown))
   }
 }
