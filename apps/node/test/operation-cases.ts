@@ -14,6 +14,8 @@ const reference = fc.constant(true)
 const constrained: Record<string, fc.Arbitrary<unknown>> = {
   ...{ seq: reference, reply: reference, unreadFrom: reference, queued: reference, files: reference },
   shown: fc.stringMatching(/^[!-~]{1,20}$/),
+  // With another age, the result would depend on the speed of each path.
+  ageMs: fc.constant(0),
   emoji: fc.constantFrom('👍', '🚒'),
   body: fc.string({ unit: 'grapheme', maxLength: 40 }).map((text) => `**>5 mg** @bo ${text}`),
   ...{ role: reference, holder: reference, person: reference, source: reference, silence: reference },

@@ -1,6 +1,6 @@
 /** The table `preference`: one JSON value for each user and channel, and one for each user's account. */
 
-import type { AccountLanguages, QuietHours } from '@holdfast/api/contract/preferences'
+import type { AccountLanguages, ChannelPreferences, QuietHours } from '@holdfast/api/contract/preferences'
 import { prepared } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 
@@ -9,6 +9,16 @@ export const accountScope = ''
 
 export interface AccountPreferences extends AccountLanguages {
   quietHours?: QuietHours
+}
+
+/** When a change was made: by a node's clock, and by the clock of its device if its ID says so. */
+export type ChangeTime = [at: number, idTime?: number]
+/** By preference; see apply/preference-order.ts. */
+export type ChangeTimes = Record<string, ChangeTime>
+
+/** A channel's row. Clients do not get its times. */
+export interface StoredPreferences extends ChannelPreferences {
+  changedAt?: ChangeTimes
 }
 
 export const preferenceSql = 'SELECT value FROM preference WHERE personId = ? AND channelId = ?'

@@ -41,6 +41,12 @@ export function createMessageIds(source: IdSource = systemSource): () => string 
   }
 }
 
+/** The time in a ULID, by the clock of the device that made it; null for any other ID. */
+export function timeOfId(id: string): number | null {
+  if (!/^[0-7][0-9A-HJKMNP-TV-Z]{25}$/.test(id)) return null
+  return [...id.slice(0, timeLength)].reduce((ms, digit) => ms * 32 + alphabet.indexOf(digit), 0)
+}
+
 /** Adds one in base 32; false when the number wrapped to zero. */
 function increment(digits: Uint8Array): boolean {
   for (let i = digits.length - 1; i >= 0; i--) {

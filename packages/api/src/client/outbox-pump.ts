@@ -2,6 +2,7 @@ import type { ClientFrame } from '../contract/frames.ts'
 import { backoffCeilingMs } from './backoff.ts'
 import { clientBounds } from './bounds.ts'
 import type { Outbox } from './outbox.ts'
+import { withAge } from './outgoing.ts'
 
 export interface OutboxPumpOptions {
   outbox: Outbox
@@ -29,7 +30,7 @@ export class OutboxPump {
     while (isWritable()) {
       const frame = outbox.next()
       if (!frame) return
-      write(frame)
+      write(withAge(frame, Date.now()))
     }
     this.#pause(clientBounds.socketPollMs)
   }

@@ -4,6 +4,7 @@
  */
 import { clientLimits } from '../contract/client-limits.ts'
 import type { SendOptions } from './client-options.ts'
+import { timeOfId } from './message-id.ts'
 import type { Submission } from './outbox.ts'
 
 const encoder = new TextEncoder()
@@ -43,6 +44,13 @@ export function messageFrame(
     ...(occurrence === undefined ? {} : { occurrence }),
     ...(allClear && { allClear }),
   }
+}
+
+/** Tells the node how long a change of preferences has waited since its ID was made, so that it cannot replace a later change. */
+export function withAge(frame: Submission, now: number): Submission {
+  if (frame.t !== 'prefer') return frame
+  const madeAt = timeOfId(frame.id)
+  return madeAt === null ? frame : { ageMs: Math.max(0, now - madeAt), ...frame }
 }
 
 /** Why the protocol cannot carry this frame; null when it can. */

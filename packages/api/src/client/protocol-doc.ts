@@ -101,9 +101,11 @@ const meanings: {
     notify: 'Notification level.',
     favourite: 'Whether the channel is a favourite.',
     unreadFrom: 'Marks the channel as unread from this sequence on; 0 clears the mark.',
-    threadRead: 'Removes the item of `unreadThreads` whose `last` is this sequence.',
+    threadRead:
+      'Marks the thread of this reply as read up to it. Its `last` removes the item from `unreadThreads`.',
     seq: 'Sequence of the text entry that `saved` refers to.',
     saved: '`true` saves the message, `false` removes it from the saved messages.',
+    ageMs: 'How long the client has held the change, in milliseconds. Default: 0.',
   },
   acknowledge: {
     ...onAlarm,

@@ -43,6 +43,8 @@ export async function writtenDigest({ t, channel, id, ...output }: Submission): 
     reply,
     files,
     queued,
+    // It changes with each attempt to send.
+    ageMs: _,
     ...data
   } = output as { [field: string]: unknown }
   const { from, id: queuedId } = (queued ?? {}) as { from?: string; id?: string }

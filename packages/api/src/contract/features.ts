@@ -27,6 +27,8 @@ export const features = {
   tusUploads: '0.6.0',
   /** An unread thread has `since`, can be read in part, and follows a mention or a last file that is removed. */
   exactThreads: '0.6.0',
+  /** The change of a preference that was made last wins. */
+  preferenceOrder: '0.6.0',
 } as const
 
 export type Feature = keyof typeof features

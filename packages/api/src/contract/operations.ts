@@ -296,6 +296,8 @@ export const operations = {
       threadRead: seqSchema.optional(),
       seq: seqSchema.optional(),
       saved: z.boolean().optional(),
+      /** How long the client has held the change. */
+      ageMs: z.int().min(0).optional(),
     }),
     kind: 'preference',
     permission: 'read',

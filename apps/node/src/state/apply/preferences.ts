@@ -2,31 +2,36 @@
 import type { LanguageInput } from '@holdfast/api/contract/auth'
 import { limits } from '@holdfast/api/contract/limits'
 import { msg } from '@holdfast/api/contract/node-text'
-import { type ChannelPreferences, type QuietHours, withChange } from '@holdfast/api/contract/preferences'
+import { type PreferenceChange, type QuietHours, withChange } from '@holdfast/api/contract/preferences'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { admitRewrite, type Participant } from '../conversation.ts'
+import { coreSupports } from '../feature-gates.ts'
 import { messageKey } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
 import { liveMessage, noSuchMessage, type TargetRow, targetSql } from '../operations/target.ts'
-import { type AccountPreferences, accountScope } from '../preferences.ts'
+import { type AccountPreferences, accountScope, type StoredPreferences } from '../preferences.ts'
 import { idSql } from '../record-key.ts'
 import type { Stored } from './entries.ts'
+import { inOrderMade } from './preference-order.ts'
 import { readPreferences, writePreferences } from './preference-rows.ts'
 import { withThreadReadUpTo } from './unread-threads.ts'
 
-export function applyPreference(applying: Applying, { target, data }: Operation, by: Participant): Stored {
+export function applyPreference(applying: Applying, operation: Operation, by: Participant): Stored {
   const { channel, person } = by
-  const before = readPreferences<ChannelPreferences>(applying, person.id, channel.id)
-  const seq = target ?? 0
-  if (data?.saved === true && !before.saved?.includes(seq)) admitSaving(applying, seq, by)
-  if (Number(data?.unreadFrom) > channel.head) throw noSuchMessage(Number(data?.unreadFrom))
-  const after = withThreadReadUpTo(
-    applying,
-    by,
-    withChange(before, { ...data, seq }),
-    Number(data?.threadRead ?? 0),
-  )
-  if (JSON.stringify(after) !== JSON.stringify(before))
+  const stored = readPreferences<StoredPreferences>(applying, person.id, channel.id)
+  const { changedAt, ...before } = stored
+  const seq = operation.target ?? 0
+  const asked: PreferenceChange = { ...operation.data, seq }
+  const { change, times } = coreSupports(applying.directory, 'preferenceOrder')
+    ? inOrderMade(asked, operation, changedAt, applying.at)
+    : { change: asked, times: {} }
+  if (change.saved === true && !before.saved?.includes(seq)) admitSaving(applying, seq, by)
+  if (Number(change.unreadFrom) > channel.head) throw noSuchMessage(Number(change.unreadFrom))
+  const after: StoredPreferences = {
+    ...withThreadReadUpTo(applying, by, withChange(before, change), change.threadRead ?? 0),
+    ...(Object.keys(times).length > 0 && { changedAt: times }),
+  }
+  if (JSON.stringify(after) !== JSON.stringify(stored))
     writePreferences(applying, person.id, channel.id, after)
   return { seq }
 }

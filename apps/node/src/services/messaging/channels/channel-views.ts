@@ -10,7 +10,12 @@ import { isDirectGroup, peerIdOf, peopleIn } from '../../../state/direct-pairs.t
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { retentionDaysOf } from '../../../state/facility-settings.ts'
 import { isProvisional, messageKey, seqOf } from '../../../state/keys.ts'
-import { type AccountPreferences, accountScope, preferenceSql } from '../../../state/preferences.ts'
+import {
+  type AccountPreferences,
+  accountScope,
+  preferenceSql,
+  type StoredPreferences,
+} from '../../../state/preferences.ts'
 import { SourceMarks } from '../../../state/sources.ts'
 import { currentTimeline, isWhole, sharedWith } from '../../../state/timelines.ts'
 import { JoinTimes } from './join-times.ts'
@@ -167,7 +172,10 @@ export class ChannelViews {
   }
 
   channelPreferences(personId: string, channelId: string): ChannelPreferences {
-    return JSON.parse(this.preferences.get(personId, channelId)?.value ?? '{}')
+    const { changedAt: _, ...preferences }: StoredPreferences = JSON.parse(
+      this.preferences.get(personId, channelId)?.value ?? '{}',
+    )
+    return preferences
   }
 
   /** Whether a user has read a stored entry. */

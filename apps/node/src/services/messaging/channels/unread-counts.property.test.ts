@@ -211,7 +211,7 @@ test('a live client, a fresh connection and the model agree on what is unread', 
       }
       expect(countsOf(talk.live)).toEqual(model.counts)
     }),
-    { numRuns: Number(process.env.RUNS ?? 25) },
+    { numRuns: 25 },
   )
 })
 
