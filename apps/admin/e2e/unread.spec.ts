@@ -54,6 +54,28 @@ test('messages below the screen stay unread, and reaching the end clears the bad
   await ingrid.page.getByRole('button', { name: 'Jump to latest' }).click()
   await expect(message(ingrid.page, 'Coffee?')).toBeInViewport()
   await expect(receipt).toHaveText(/Read by 1 of 2/)
+
+  await test.step('the badges follow a deletion, and a mention that an edit adds or removes', async () => {
+    await openChannel(ingrid.page, node, await addChannel(node, { members: [ingrid.id] }))
+    await write(sigrid.page, channel.name, 'Wrong channel')
+    await expect(row).toContainText('1 unread message')
+    await chooseAction(message(sigrid.page, 'Wrong channel'), 'Delete')
+    await sigrid.page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
+    await expect(row).not.toContainText('unread')
+
+    const edit = async (text: string) => {
+      await chooseAction(message(sigrid.page, 'ORDER 77'), 'Edit')
+      await box(sigrid.page, channel.name).fill(text)
+      await box(sigrid.page, channel.name).press('Enter')
+    }
+    await edit(`@${ingrid.name} ORDER 77: close the gate.`)
+    await expect(row).toContainText('1 unread mention')
+    await ingrid.page.reload()
+    await expect(row).toContainText('1 unread mention')
+    await expect(row).not.toContainText('unread message')
+    await edit('ORDER 77: close the gate.')
+    await expect(row).not.toContainText('unread')
+  })
 })
 
 test('news is seen from every page: in the menu, in the title, and on the desktop for those who want it', async ({
