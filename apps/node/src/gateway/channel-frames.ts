@@ -2,13 +2,14 @@ import type { ServerFrame } from '@holdfast/api/contract/frames'
 import type { ChannelViews } from '../services/messaging/channels/channel-views.ts'
 import type { Directory } from '../state/directory.ts'
 import type { MovedReceipt } from '../state/effects.ts'
+import { channelNoOf } from '../state/keys.ts'
 import type { FanOut } from './fan-out.ts'
 import type { Replies } from './replies.ts'
 
 /** The means to find a channel's clients and send them frames. */
 export interface Audience {
   directory: Directory
-  channelViews: Pick<ChannelViews, 'one'>
+  channelViews: Pick<ChannelViews, 'one' | 'oneWithLast'>
   fanOut: FanOut
   replies: Replies
 }
@@ -39,9 +40,26 @@ export function tellMembership(
   for (const connection of fanOut.ofChannel(channel.no)) {
     // Programs may reload the members on this frame, although it has nothing new for them.
     if (changed && !connection.watchesMembers && !changed.has(connection.personNo)) continue
-    const state = channelViews.one(channelId, connection.personNo)
+    const view = came.has(connection) && connection.hasPreviews ? 'oneWithLast' : 'one'
+    const state = channelViews[view](channelId, connection.personNo)
     if (state)
       connection.send({ t: 'channel', change: came.has(connection) ? 'added' : 'updated', channel: state })
+  }
+}
+
+/**
+ * Tells a channel's clients its new `historyVersion`.
+ * @param ranges the IDs of changes of the kind `messages`
+ */
+export function tellRewrites({ directory, channelViews, fanOut }: Audience, ranges: readonly string[]): void {
+  for (const channelNo of new Set(ranges.map((range) => channelNoOf(Number.parseInt(range, 10))))) {
+    const id = directory.channelsByNo.get(channelNo)?.id ?? ''
+    // Entries with the previous content must arrive before the new version.
+    fanOut.release(channelNo)
+    fanOut.inOrder(channelNo, fanOut.ofChannel(channelNo), (connection) => {
+      const channel = channelViews[connection.hasPreviews ? 'oneWithLast' : 'one'](id, connection.personNo)
+      if (channel) connection.send({ t: 'channel', change: 'updated', channel })
+    })
   }
 }
 

@@ -69,6 +69,8 @@ export class Connection {
   watchesPresence = false
   watchesDevices = true
   watchesMembers = true
+  /** Whether its channels come with their last message. */
+  hasPreviews = false
   /** Everybody's presence is due at the end of this message. */
   wantsPresence = false
   closed = false

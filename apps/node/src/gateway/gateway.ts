@@ -31,7 +31,7 @@ import type { SessionGuard } from '../services/identity/auth/session-guard.ts'
 import type { Budgets } from '../services/messaging/budgets/budgets.ts'
 import type { ChannelViews } from '../services/messaging/channels/channel-views.ts'
 import type { Directory } from '../state/directory.ts'
-import { tellMembership, tellReceipt } from './channel-frames.ts'
+import { tellMembership, tellReceipt, tellRewrites } from './channel-frames.ts'
 import { ClientFrames } from './client-frames.ts'
 import { Connection, type SocketMeta, textFrame } from './connection.ts'
 import { lineNotice, queuedEntryListeners, tellPending } from './core-link-notices.ts'
@@ -108,6 +108,7 @@ export class Gateway implements Part {
       entries: (all) => {
         for (const entries of all) this.fanOut.entries(entries)
       },
+      messages: (ranges) => tellRewrites(audience, ranges),
       marks: (all) => {
         for (const { marks: receipts } of all) for (const mark of receipts) tellReceipt(audience, mark)
       },

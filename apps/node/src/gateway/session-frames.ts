@@ -78,6 +78,7 @@ export class SessionFrames {
       if (frame.ordered) connection.order = new WriteOrder()
       if (frame.probes) connection.probe = new SoundProbe(() => connection.send({ t: 'probe' }))
       connection.watchesMembers = frame.memberChanges ?? true
+      connection.hasPreviews = frame.previews === true
       connection.kinds = knownKinds(frame.kinds)
       connection.role = caller.role
       connection.isOffline = caller.accountRole !== undefined

@@ -205,7 +205,15 @@ export interface ChannelState extends ChannelFacts {
   preferences?: ChannelPreferences
   /** Only in a `ready` on another branch than the client's: newest sequence that both have with the same entry. */
   shared?: number
-  /** Only in `ready`, if `auth` asked for `previews`: the newest message that this person may read. */
+  /**
+   * Changes when stored messages change without an entry, such as when a file expires or its sender is erased. A client that holds
+   * messages then reads them again. Only its equality has a meaning.
+   */
+  historyVersion?: number
+  /**
+   * If `auth` asked for `previews`: the newest message that this person may read. A `channel` frame has it only when the channel is
+   * added, or when `historyVersion` changes.
+   */
   last?: LastMessage
   /** In place of `last`, for sorting: the time of the newest entry, or of the channel's creation if it has no message. */
   activeAt?: number

@@ -18,6 +18,7 @@ import {
 } from '../../../state/preferences.ts'
 import { SourceMarks } from '../../../state/sources.ts'
 import { currentTimeline, isWhole, sharedWith } from '../../../state/timelines.ts'
+import { HistoryVersions } from './history-versions.ts'
 import { JoinTimes } from './join-times.ts'
 import { activityTimes, LastMessages } from './last-messages.ts'
 import { type Scan, scanFor, UnreadCounts } from './unread-counts.ts'
@@ -38,6 +39,7 @@ export class ChannelViews {
   private readonly ofMembers: Database.Statement<[string, number], [number, number, number]>
   private readonly groups: Database.Statement
   private readonly lastMessages: LastMessages
+  private readonly historyVersions: HistoryVersions
   private readonly pins: Database.Statement
   private readonly preferences: Database.Statement<[string, string], { value: string }>
   private readonly counts: UnreadCounts
@@ -47,6 +49,7 @@ export class ChannelViews {
     this.db = db
     this.sources = new SourceMarks(directory, db)
     this.joinTimes = new JoinTimes(db)
+    this.historyVersions = new HistoryVersions(db)
     this.lastMessages = new LastMessages(db)
     this.ofPerson = db.prepare('SELECT channelNo, delivered, read FROM mark WHERE personNo = ?')
     this.ofChannel = db.prepare(
@@ -76,6 +79,7 @@ export class ChannelViews {
     const receipts = new Map(
       (this.ofPerson.all(person.no) as ReceiptRow[]).map((mark) => [mark.channelNo, mark]),
     )
+    this.historyVersions.refresh()
     const scan = this.scanOf(person)
     const shared = timeline === undefined ? null : sharedWith(this.db, timeline)
     return [...this.directory.channelsOf(person.no)].map((channel) => ({
@@ -99,6 +103,7 @@ export class ChannelViews {
     const channel = this.directory.channels.get(channelId)
     const person = this.directory.peopleByNo.get(personNo)
     if (!person || !channel || !mayRead(channel, personNo)) return null
+    this.historyVersions.refresh()
     return this.state(channel, person, { mark: this.mark(channel.no, personNo), scan: this.scanOf(person) })
   }
 
@@ -111,6 +116,13 @@ export class ChannelViews {
       const channelNo = this.directory.channels.get(state.id)?.no ?? 0
       return mentionsOf(state) !== mentionsOf(this.counts.of(channelNo, state, scan))
     })
+  }
+
+  /** As `one`, with the channel's last message. */
+  oneWithLast(channelId: string, personNo: number): ChannelState | null {
+    const [state, channel] = [this.one(channelId, personNo), this.directory.channels.get(channelId)]
+    const last = state && channel && this.lastMessages.of([channel], personNo).get(channelId)
+    return state && last ? { ...state, last } : state
   }
 
   /** The channel for the API. */
@@ -211,6 +223,8 @@ export class ChannelViews {
       ...this.counts.of(channel.no, { head: facts.head, floor: facts.floor, read, preferences }, scan),
       mayPost: may('send', channel, person),
     }
+    const historyVersion = this.historyVersions.of(channel.no)
+    if (historyVersion !== undefined) state.historyVersion = historyVersion
     if (may('pin', channel, person)) state.mayPin = true
     const pins = this.pins.all(
       messageKey(channel.no, facts.floor - 1),
