@@ -1,15 +1,22 @@
 /**
  * Everything the message pages show that comes over the client protocol, and how each frame changes it. Pure functions
- * over one immutable state; live-store.ts keeps it and messaging.ts feeds it.
+ * over one immutable state; messaging.ts keeps and feeds it.
  */
 import type { Gap } from '@holdfast/api/client'
 import { hasEnded, isSameMessage } from '@holdfast/api/client/queued'
 import { afterReading, isMessageOfOthers } from '@holdfast/api/client/unread'
 import type { ChannelState, CoreLinkState, Entry, ServerFrame } from '@holdfast/api/contract/frames'
 import type { QuietHours } from '@holdfast/api/contract/preferences'
-import { type Conversation, reachesHead, receive } from './channels/conversation.ts'
+import { type Conversation, reachesHead } from './channels/conversation.ts'
 import { withLast } from './channels/last-message.ts'
 import { newest, withEntry } from './channels/unread.ts'
+import {
+  applyChannels,
+  applyEntry,
+  emptyStore,
+  type MessageStore,
+  withValue,
+} from './messages/message-store.ts'
 import { discard, keep, type Sends, settle } from './outbox/sends.ts'
 
 type ReadyFrame = Extract<ServerFrame, { t: 'ready' }>
@@ -35,11 +42,9 @@ interface Receipt {
   read: number
 }
 
-export interface LiveState {
+export interface LiveState extends MessageStore {
   link: Link
   me: ReadyFrame['person'] | null
-  channels: ReadonlyMap<string, ChannelState>
-  conversations: ReadonlyMap<string, Conversation>
   sends: Sends
   /** Operations that are queued at this site, in order, by channel. */
   waiting: ReadonlyMap<string, readonly WaitingMessage[]>
@@ -55,16 +60,13 @@ export interface LiveState {
   typing: ReadonlyMap<string, ReadonlyMap<string, number>>
   /** Entries that were here and are no more, because the node was set back. */
   lost: readonly Gap[]
-  /** The newest message of somebody else, for the screen reader's live region. */
-  news: Entry | null
   quietHours: QuietHours | null
 }
 
 export const initialState = (now: number, sends: Sends = new Map()): LiveState => ({
+  ...emptyStore,
   link: { state: 'connecting', since: now, reason: null },
   me: null,
-  channels: new Map(),
-  conversations: new Map(),
   sends,
   waiting: new Map(),
   seen: new Set(),
@@ -73,20 +75,8 @@ export const initialState = (now: number, sends: Sends = new Map()): LiveState =
   receipts: new Map(),
   typing: new Map(),
   lost: [],
-  news: null,
   quietHours: null,
 })
-
-function withKey<K, V>(map: ReadonlyMap<K, V>, key: K, value: V): ReadonlyMap<K, V> {
-  return new Map(map).set(key, value)
-}
-
-function withoutKey<K, V>(map: ReadonlyMap<K, V>, key: K): ReadonlyMap<K, V> {
-  if (!map.has(key)) return map
-  const next = new Map(map)
-  next.delete(key)
-  return next
-}
 
 /** Takes the person and the channels that the node named when it let this connection in. */
 export function onChannels(
@@ -96,7 +86,7 @@ export function onChannels(
 ): LiveState {
   // The client goes on counting in its own objects; what is kept here has to stay as it is.
   const merged = [...channels].map((channel) => newest(state.channels.get(channel.id), channel))
-  return { ...state, me, channels: new Map(merged.map((channel) => [channel.id, channel])) }
+  return applyChannels({ ...state, me }, new Map(merged.map((channel) => [channel.id, channel])))
 }
 
 /**
@@ -130,17 +120,12 @@ export function onLink(
 /** @param now puts a channel that the user has just joined at the top of the list */
 export function onChannel(state: LiveState, frame: ChannelFrame, now = 0): LiveState {
   const { id } = frame.channel
-  if (frame.change === 'removed')
-    return {
-      ...state,
-      channels: withoutKey(state.channels, id),
-      conversations: withoutKey(state.conversations, id),
-    }
+  if (frame.change === 'removed') return applyChannels(state, withValue(state.channels, id, undefined))
   const channel =
     frame.change === 'added'
       ? { ...frame.channel, ...(now > 0 && { activeAt: now }) }
       : newest(state.channels.get(id), frame.channel)
-  return { ...state, channels: withKey(state.channels, id, channel) }
+  return applyChannels(state, withValue(state.channels, id, channel))
 }
 
 export const onCoreLink = (state: LiveState, coreLink: CoreLinkState | null): LiveState => ({
@@ -158,7 +143,7 @@ export function onPending(state: LiveState, entry: WaitingMessage): LiveState {
   const queue = state.waiting.get(channel) ?? noneWaiting
   // A resent operation keeps its place in the queue.
   if (queue.some((known) => isSameMessage(known, entry))) return { ...state, sends }
-  return { ...state, sends, waiting: withKey(state.waiting, channel, [...queue, entry]) }
+  return { ...state, sends, waiting: withValue(state.waiting, channel, [...queue, entry]) }
 }
 
 /** For a channel without any: always the same, so that nothing draws again for it. */
@@ -172,7 +157,7 @@ function arrived(
   const known = waiting.get(channel)
   const left = known?.filter((entry) => entry.id !== id || entry.from !== from)
   if (known === undefined || left === undefined || left.length === known.length) return waiting
-  return left.length === 0 ? withoutKey(waiting, channel) : withKey(waiting, channel, left)
+  return left.length === 0 ? withValue(waiting, channel, undefined) : withValue(waiting, channel, left)
 }
 
 export function onEntry(state: LiveState, entry: Entry): LiveState {
@@ -180,20 +165,10 @@ export function onEntry(state: LiveState, entry: Entry): LiveState {
   const channel = state.channels.get(entry.channel)
   const conversation = state.conversations.get(entry.channel)
   const typing = state.typing.get(entry.channel)
-  // Messages from its target on are shown in another way from now on: they are loaded again.
-  const isReread = entry.kind === 'notice' && entry.target !== undefined
+  const next = applyEntry(state, entry)
   return {
-    ...state,
-    channels:
-      channel === undefined
-        ? state.channels
-        : withKey(state.channels, entry.channel, withEntry(channel, entry, state.me)),
-    conversations:
-      conversation === undefined
-        ? state.conversations
-        : isReread
-          ? withoutKey(state.conversations, entry.channel)
-          : withKey(state.conversations, entry.channel, receive(conversation, entry)),
+    ...next,
+    channels: withValue(state.channels, entry.channel, channel && withEntry(channel, entry, state.me)),
     // Without a window the entry is shown nowhere yet: what was sent stays until a page brings it.
     sends:
       conversation === undefined
@@ -202,9 +177,9 @@ export function onEntry(state: LiveState, entry: Entry): LiveState {
     waiting: arrived(state.waiting, entry),
     typing:
       typing?.has(entry.from) === true
-        ? withKey(state.typing, entry.channel, withoutKey(typing, entry.from))
+        ? withValue(state.typing, entry.channel, withValue(typing, entry.from, undefined))
         : state.typing,
-    news: isMessageOfOthers(entry, me) ? entry : revisesNews(entry, state.news) ? null : state.news,
+    news: isMessageOfOthers(entry, me) && !entry.deleted ? entry : next.news,
   }
 }
 
@@ -219,9 +194,9 @@ export function onReceipts(state: LiveState, frame: ReceiptsFrame): LiveState {
   const isMine = frame.person === state.me?.id && channel !== undefined
   return {
     ...state,
-    receipts: withKey(state.receipts, frame.channel, withKey(known, frame.person, mark)),
+    receipts: withValue(state.receipts, frame.channel, withValue(known, frame.person, mark)),
     channels: isMine
-      ? withKey(state.channels, frame.channel, {
+      ? withValue(state.channels, frame.channel, {
           ...afterReading(channel, frame.read),
           delivered: Math.max(channel.delivered, frame.delivered),
         })
@@ -234,14 +209,14 @@ export function onTimeline(state: LiveState, undone: readonly Gap[]): LiveState 
   // It mostly has only restarted.
   if (undone.length === 0) return state
   const lost = [...state.lost, ...undone]
-  return { ...state, channels: new Map(), conversations: new Map(), receipts: new Map(), lost, news: null }
+  return { ...applyChannels(state, new Map()), receipts: new Map(), lost }
 }
 
 /** Notes that this person has read up to `seq` here, before the node repeats it to the person's other devices. */
 export function onOwnRead(state: LiveState, channelId: string, seq: number): LiveState {
   const channel = state.channels.get(channelId)
   if (channel === undefined || channel.read >= seq) return state
-  return { ...state, channels: withKey(state.channels, channelId, afterReading(channel, seq)) }
+  return { ...state, channels: withValue(state.channels, channelId, afterReading(channel, seq)) }
 }
 
 export function onTyping(state: LiveState, frame: TypingFrame, now: number): LiveState {
@@ -249,7 +224,7 @@ export function onTyping(state: LiveState, frame: TypingFrame, now: number): Liv
   const known = state.typing.get(frame.channel) ?? new Map<string, number>()
   return {
     ...state,
-    typing: withKey(state.typing, frame.channel, withKey(known, frame.person, now + typingMs)),
+    typing: withValue(state.typing, frame.channel, withValue(known, frame.person, now + typingMs)),
   }
 }
 
@@ -271,14 +246,10 @@ export function setConversation(state: LiveState, channel: string, conversation:
   const channels =
     known === undefined || known.last !== undefined || !reachesHead(conversation)
       ? state.channels
-      : withKey(state.channels, channel, withLast(known, conversation.entries))
-  return { ...state, channels, conversations: withKey(state.conversations, channel, conversation) }
+      : withValue(state.channels, channel, withLast(known, conversation.entries))
+  return { ...state, channels, conversations: withValue(state.conversations, channel, conversation) }
 }
 
 export function dropConversation(state: LiveState, channel: string): LiveState {
-  return { ...state, conversations: withoutKey(state.conversations, channel) }
+  return { ...state, conversations: withValue(state.conversations, channel, undefined) }
 }
-
-/** The text for screen readers must not outlast an edit or a deletion. */
-const revisesNews = ({ kind, channel, target }: Entry, news: Entry | null): boolean =>
-  (kind === 'edit' || kind === 'delete') && channel === news?.channel && target === news.seq

@@ -37,7 +37,7 @@ test('regression: a message that is stored while the newest page is read is show
   })
   messaging.start()
   listeners.get('state')?.({ state: 'live' })
-  await messaging.open(channel)
+  await messaging.loader.open(channel)
   expect(messaging.state.conversations.get(channel)?.entries).toEqual([entry])
   messaging.stop()
 })
@@ -103,7 +103,7 @@ test.each([
   messaging.start()
   onTestFinished(() => messaging.stop())
   listeners.get('state')?.({ state: 'live' })
-  if (isOpen) await messaging.open(channel)
+  if (isOpen) await messaging.loader.open(channel)
   messaging.reading.markShown(channel, [1, 3, 4])
   expect(receipts).toEqual([])
   messaging.reading.markShown(channel, [2])
@@ -158,8 +158,8 @@ test('reaching the end marks skipped messages as read, but not an unseen urgent 
 test('a stored conversation stays, without receipts, until the node’s page replaces it', async () => {
   const entries = [{ ...entry, seq: 500 }]
   const { messaging, receipts, connect } = unreadChannel(entries)
-  messaging.storedConversation = () => ({ entries: [entry], floor: 1, head: 1 })
-  await messaging.open(channel)
+  messaging.loader.storedConversation = () => ({ entries: [entry], floor: 1, head: 1 })
+  await messaging.loader.open(channel)
   connect()
   messaging.reading.markShown(channel, [1])
   expect([messaging.state.conversations.get(channel)?.entries, receipts]).toEqual([[entry], []])
@@ -185,11 +185,11 @@ test.each([
     history: async () => ({ entries: fetched, head, floor: 1 }),
   }
   const messaging = new Messaging(client, { unsent: { sends: new Map(), setSends: () => {} }, uploads: {} })
-  messaging.storedConversation = () => ({ entries: [entry], head: 1, floor: 1 })
+  messaging.loader.storedConversation = () => ({ entries: [entry], head: 1, floor: 1 })
   messaging.start()
   onTestFinished(() => messaging.stop())
   listeners.get('state')({ state: 'live' })
-  const opening = messaging.open(channel)
+  const opening = messaging.loader.open(channel)
   expect(messaging.state.conversations.get(channel)?.entries).toEqual(shown)
   await opening
   expect(messaging.state.conversations.get(channel)?.entries).toEqual(fetched)

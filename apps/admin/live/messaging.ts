@@ -12,25 +12,13 @@ import type { MessageRef } from '@holdfast/api/client/queued'
 import { isTimeCritical } from '@holdfast/api/client/text-first'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
-import { limits } from '@holdfast/api/contract/limits'
 import type { PreferenceChange } from '@holdfast/api/contract/preferences'
-import { replaceEqualDeep } from '@tanstack/react-query'
 import { createStore, type StoreApi } from 'zustand/vanilla'
 import { nodeNow } from '../lib/clock.ts'
 import { noteReadOnly } from '../lib/connection/read-only.ts'
 import { browserItems } from '../lib/storage/items.ts'
 import { messageOf } from '../lib/text/error-text.ts'
 import { renderNodeText } from '../lib/text/node-text.ts'
-import {
-  type Conversation,
-  emptyConversation,
-  extend,
-  hasOlder,
-  hasRow,
-  reachesHead,
-  showPage,
-} from './channels/conversation.ts'
-import { preferencesOf } from './channels/preferences.ts'
 import { ReadReceipts } from './channels/read-receipts.ts'
 import {
   dropConversation,
@@ -47,27 +35,17 @@ import {
   onReceipts,
   onTimeline,
   onTyping,
-  setConversation,
   type WaitingMessage,
   withoutStored,
 } from './live-state.ts'
-import { trim } from './offline/recent-conversations.ts'
+import { MessageLoader } from './messages/message-loader.ts'
 import { type Draft, type SavedDraft, sendsOf } from './outbox/draft.ts'
-import { begin, delay, discard, fail, idsWithFiles, merge, type PendingSend, settle } from './outbox/sends.ts'
+import { begin, delay, discard, fail, idsWithFiles, merge, type PendingSend } from './outbox/sends.ts'
 import type { Unsent } from './outbox/unsent.ts'
 import { ReuploadWatch } from './uploads/reupload-watch.ts'
 import type { Uploads } from './uploads/uploads.ts'
 
-/** Entries fetched at once: about two screens. */
-const pageEntries = 60
-/** A page that is mostly thread-only replies or changes is followed by the largest that the node allows. */
-const nextPageEntries = (previous: readonly Entry[]): number =>
-  previous.filter(hasRow).length < previous.length / 4 ? limits.pageEntries : pageEntries
-/** Conversations kept in memory; the least recently opened one is dropped and loaded again when needed. */
-const conversationsMax = 12
 const typingTickMs = 1_000
-/** In a channel in which somebody writes all the time, the rest is a step away. */
-const newestTries = 3
 
 interface MessagingOptions {
   unsent: Unsent
@@ -87,16 +65,11 @@ export class Messaging {
   readonly uploads: Uploads
   readonly unsent: Unsent
   readonly reading: ReadReceipts
-  /** The browser's stored copy of a conversation, which is shown until the node responds. */
-  storedConversation: ((channel: string) => Conversation | undefined) | null = null
+  readonly loader: MessageLoader
   readonly #client: Client
   readonly #isCluster: () => boolean
   readonly #store: StoreApi<LiveState>
   readonly #nextId = createMessageIds()
-  /** Channel ids by when they were opened, oldest first. */
-  readonly #opened = new Set<string>()
-  /** Pages being fetched, so that scrolling does not ask twice. */
-  readonly #loading = new Set<string>()
   /** What cancels a message with files, by its id. */
   readonly #cancels = new Map<string, AbortController>()
   #endings: (() => void)[] = []
@@ -110,6 +83,7 @@ export class Messaging {
     this.#client = client
     const state = () => this.#state
     const update = (change: (state: LiveState) => LiveState) => this.#update(change)
+    this.loader = new MessageLoader({ client, state, update, isConnected: () => isConnected(client.state) })
     const prefer = (channel: string, change: PreferenceChange) =>
       void client.perform({ t: 'prefer', channel, ...change }).catch(() => {})
     this.reading = new ReadReceipts({ client, state, update, prefer, storage: browserItems })
@@ -139,7 +113,9 @@ export class Messaging {
     this.#endings = [
       () => clearInterval(ticker),
       this.reading.start(),
+      this.subscribe(() => this.loader.followState()),
       client.on('entry', (entry) => {
+        this.loader.receive(entry)
         this.#update((state) => onEntry(state, entry))
         this.reading.onStored(entry)
       }),
@@ -184,12 +160,12 @@ export class Messaging {
   #takeChannels(): void {
     const { person, channels, home: coreLink } = this.#client
     if (person === null) return
-    const [open = ''] = this.recentlyOpened
+    const [open = ''] = this.loader.recentlyOpened
     this.#update((now) => onChannels(withoutStored(now, this.#showsStored, open), person, channels.values()))
     this.#showsStored = false
     if (this.#state.conversations.get(open)?.isOffline)
       // Without a window, the view loads it again and reports the error.
-      this.open(open).catch(() => this.#update((now) => dropConversation(now, open)))
+      this.loader.open(open).catch(() => this.#update((now) => dropConversation(now, open)))
     this.#update((now) => onCoreLink(now, coreLink))
   }
 
@@ -198,11 +174,6 @@ export class Messaging {
     for (const end of this.#endings) end()
     this.#endings = []
     this.#client.close()
-  }
-
-  /** Reports every live entry. @returns the function that ends this */
-  onEntry(listener: (entry: Entry) => void): () => void {
-    return this.#client.on('entry', listener)
   }
 
   /** Calls `handler` for each live entry and each queued operation; returns the function that ends this. */
@@ -234,106 +205,12 @@ export class Messaging {
     for (const { channel, send } of added) if (send.failure === null) void this.#submit(channel, send)
   }
 
-  /** Channel ids, most recently opened first. */
-  get recentlyOpened(): string[] {
-    return [...this.#opened].reverse()
-  }
-
   forgetLost(): void {
     this.#update((state) => ({ ...state, lost: [] }))
   }
 
   setPresence(state: 'online' | 'away'): void {
     this.#client.setPresence(state)
-  }
-
-  /**
-   * Loads a page of a channel unless one is there: where the person stopped reading, or the newest.
-   * @throws HoldfastError
-   */
-  async open(channel: string): Promise<void> {
-    this.#opened.delete(channel)
-    this.#opened.add(channel)
-    for (const oldest of this.#opened) {
-      if (this.#opened.size <= conversationsMax) break
-      this.#opened.delete(oldest)
-      this.#update((state) => dropConversation(state, oldest))
-    }
-    const { read = 0, head = 0, unread = 0, floor = 1 } = this.#state.channels.get(channel) ?? {}
-    const isLoaded = this.#window(channel) !== undefined
-    if (!isLoaded && this.storedConversation !== null && !isConnected(this.#client.state)) {
-      // Even an empty window shows the messages that are written meanwhile.
-      const stored = this.storedConversation(channel) ?? { ...emptyConversation, head }
-      this.#update((state) => setConversation(state, channel, { ...stored, isOffline: true }))
-      return
-    }
-    const { unreadFrom } = preferencesOf(this.#state, channel)
-    if (unreadFrom !== undefined) return this.showAround(channel, unreadFrom)
-    if (isLoaded) return
-    // Who has read nothing here yet begins with the newest, not with the channel's first day.
-    if (read > 0 && unread > 0 && head - read > pageEntries / 2) return this.showAround(channel, read + 1)
-    // A current stored page appears at once. It is still fetched, because a file can expire without a new entry.
-    const stored = this.storedConversation?.(channel)
-    if (stored?.head === head) this.#update((state) => setConversation(state, channel, trim(stored, floor)))
-    await this.showNewest(channel)
-  }
-
-  /** A window from the browser's store counts only until the node can be asked. */
-  #window(channel: string): Conversation | undefined {
-    const known = this.#state.conversations.get(channel)
-    return known?.isOffline && isConnected(this.#client.state) ? undefined : known
-  }
-
-  async showNewest(channel: string): Promise<void> {
-    for (let left = newestTries; left > 0; left -= 1) {
-      // Unchanged entries keep their identity, so their rows do not render again.
-      const isNewest = await this.#load(channel, { limit: pageEntries }, (known, page) =>
-        replaceEqualDeep(known, showPage(page)),
-      )
-      if (isNewest) return
-    }
-  }
-
-  /** Goes to the newest page unless the window ends with it already. */
-  async showEnd(channel: string): Promise<void> {
-    const known = this.#state.conversations.get(channel)
-    if (known === undefined || !reachesHead(known)) await this.showNewest(channel)
-  }
-
-  async showOlder(channel: string): Promise<void> {
-    const known = this.#state.conversations.get(channel)
-    const oldest = known?.entries[0]?.seq
-    if (known === undefined || oldest === undefined || !hasOlder(known) || known.isOffline) return
-    await this.#load(
-      channel,
-      { before: oldest, limit: nextPageEntries(known.entries.slice(0, pageEntries)) },
-      (now, page) => extend(now, page, 'older'),
-    )
-  }
-
-  async showNewer(channel: string): Promise<void> {
-    const known = this.#state.conversations.get(channel)
-    const newest = known?.entries.at(-1)?.seq
-    if (known === undefined || newest === undefined || reachesHead(known) || known.isOffline) return
-    await this.#load(
-      channel,
-      { after: newest, limit: nextPageEntries(known.entries.slice(-pageEntries)) },
-      (now, page) => extend(now, page, 'newer'),
-    )
-  }
-
-  /** Makes sure that entry `seq` is in the window, with what stands around it. */
-  async showAround(channel: string, seq: number): Promise<void> {
-    if (this.#window(channel)?.entries.some((entry) => entry.seq === seq)) return
-    const before = seq + Math.ceil(pageEntries / 2)
-    await this.#load(channel, { before, limit: pageEntries }, (_known, page) => showPage(page))
-  }
-
-  /** One entry from wherever it is, for a quotation; null when retention has removed it. */
-  async entry(channel: string, seq: number): Promise<Entry | null> {
-    const page = await this.#client.history(channel, { before: seq + 1, limit: 1 })
-    const entry = page.entries[0]
-    return entry?.seq === seq ? entry : null
   }
 
   /** Sends a draft with its attachments. Later messages do not wait for their upload. */
@@ -443,34 +320,6 @@ export class Messaging {
       reupload.stop()
       this.#cancels.delete(id)
       if (reupload.hasBegun && this.uploads.at(id).length > 0) void this.#submit(channel, send)
-    }
-  }
-
-  /** @returns false when an entry came live while the page was read, which is then in no window yet */
-  async #load(
-    channel: string,
-    range: { before?: number; after?: number; limit: number },
-    change: (known: Conversation, page: Awaited<ReturnType<Client['history']>>) => Conversation,
-  ): Promise<boolean> {
-    const key = `${channel} ${range.before ?? ''} ${range.after ?? ''}`
-    if (this.#loading.has(key)) return true
-    this.#loading.add(key)
-    try {
-      const page = await this.#client.history(channel, range)
-      const newest = page.entries.at(-1)?.seq
-      if (newest !== undefined) this.#client.markDelivered(channel, newest)
-      this.#update((state) => {
-        // An entry that came live while the page was read is not in it: the window has to know that there is more.
-        const head = Math.max(page.head, state.channels.get(channel)?.head ?? 0)
-        const known = state.conversations.get(channel) ?? emptyConversation
-        return {
-          ...setConversation(state, channel, change(known, { ...page, head })),
-          sends: settle(state.sends, channel, { entries: page.entries, me: state.me?.id ?? '' }),
-        }
-      })
-      return (this.#state.channels.get(channel)?.head ?? 0) <= page.head
-    } finally {
-      this.#loading.delete(key)
     }
   }
 

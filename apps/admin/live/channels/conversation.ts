@@ -3,10 +3,10 @@
  * pages and live entries can be tested.
  */
 
-import type { Entry } from '@holdfast/api/contract/frames'
+import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { isChange } from '@holdfast/api/contract/protocol'
 import { withReaction } from '@holdfast/api/contract/reactions'
-import { isThreadOnly, withDistantReply, withoutChangedReply } from './reply-counts.ts'
+import { changesDistantReply, isThreadOnly, withDistantReply, withoutChangedReply } from './reply-counts.ts'
 
 /** Timeline rows kept in the window. Beyond it, the far end is dropped, and fetched again when the user scrolls there. */
 export const windowRowsMax = 300
@@ -49,11 +49,15 @@ export interface Conversation {
   head: number
   /** It comes from the browser's store and is replaced when the connection is restored. */
   isOffline?: true
+  /** The channel's `historyVersion` when the window was read. */
+  historyVersion?: number | undefined
+  /** An entry has changed the window in a way that only the node can compute. */
+  needsReread?: true
 }
 
 export const emptyConversation: Conversation = { entries: [], floor: 1, head: 0 }
 
-interface EntryPage {
+export interface EntryPage {
   entries: readonly Entry[]
   floor: number
   head: number
@@ -70,18 +74,32 @@ export function hasOlder(state: Conversation): boolean {
   return oldest !== undefined && oldest.seq > Math.max(1, state.floor)
 }
 
+export const isOutdated = (state: Conversation, channel: ChannelState): boolean =>
+  state.needsReread === true || state.historyVersion !== channel.historyVersion
+
+/** A notice with a target changes how the messages from there on are shown. */
+export const outdatesEarlier = ({ kind, target }: Entry): boolean => kind === 'notice' && target !== undefined
+
+/** The window without the expired entries; undefined if nothing is left of it. */
+export function aboveFloor(state: Conversation, floor: number): Conversation | undefined {
+  if (floor <= state.floor) return state
+  const entries = state.entries.filter(({ seq }) => seq >= floor)
+  return entries.length === 0 ? undefined : { ...state, floor, entries: withOrphansShown(entries, floor) }
+}
+
 /** Applies an edit, deletion or reaction, if it acts on this entry. */
 export function revise(entry: Entry, change: Entry): Entry {
-  if (isChange(entry.kind) || entry.seq !== change.target) return entry
+  if (isChange(entry.kind) || entry.seq !== change.target || entry.deleted) return entry
   if (change.kind === 'reaction') return { ...entry, reactions: withReaction(entry.reactions ?? [], change) }
   if ((entry.revision ?? 0) >= change.seq) return entry
-  const { files: _, data: __, ...rest } = entry
+  const { files: _, data: __, reactions, ...rest } = entry
   const revised = { ...rest, revision: change.seq, ...(change.lostNode && { lostNode: change.lostNode }) }
   return change.kind === 'delete'
     ? { ...revised, body: '', deleted: true, ...(isThreadOnly(entry) && { data: { threadOnly: true } }) }
     : {
         ...revised,
         body: change.body,
+        ...(reactions && { reactions }),
         ...(change.files && { files: change.files }),
         ...(change.data && { data: change.data }),
       }
@@ -100,7 +118,7 @@ export function showPage(page: EntryPage): Conversation {
  * Joins a page to the window's upper or lower end; the other end is cut to the bound. Overlap is harmless; a page that
  * was asked for beside another window, which has been replaced since, is left out.
  */
-export function extend(state: Conversation, page: EntryPage, side: 'older' | 'newer'): Conversation {
+export function extend(state: Conversation, page: Conversation, side: 'older' | 'newer'): Conversation {
   const [first, last] = [page.entries[0], page.entries.at(-1)]
   const [oldest, newest] = [state.entries[0], state.entries.at(-1)]
   if (first && last && oldest && newest && (first.seq > newest.seq + 1 || last.seq < oldest.seq - 1))
@@ -111,10 +129,13 @@ export function extend(state: Conversation, page: EntryPage, side: 'older' | 'ne
     if (known === undefined || (known.revision ?? 0) <= (entry.revision ?? 0)) bySeq.set(entry.seq, entry)
   }
   const merged = [...bySeq.values()].sort((a, b) => a.seq - b.seq)
-  const entries = limited(withOrphansShown(merged, page.floor), side)
+  const floor = Math.max(state.floor, page.floor)
+  const retained = merged.filter(({ seq }) => seq >= floor)
   return {
-    entries,
-    floor: page.floor,
+    ...state,
+    ...(page.needsReread && { needsReread: true }),
+    entries: limited(withOrphansShown(retained, floor), side),
+    floor,
     head: Math.max(state.head, page.head),
   }
 }
@@ -132,6 +153,7 @@ export function receive(state: Conversation, entry: Entry): Conversation {
   const entries = contiguous ? limited([...revised, entry], 'newer') : withDistantReply(revised, entry)
   return {
     ...state,
+    ...((outdatesEarlier(entry) || changesDistantReply(state.entries, entry)) && { needsReread: true }),
     entries: withOrphansShown(entries, state.floor),
     head: Math.max(state.head, entry.seq),
   }

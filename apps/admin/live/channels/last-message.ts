@@ -33,6 +33,8 @@ export function withLast(channel: ChannelState, entries: readonly Entry[]): Chan
 /** `told` with the more recent last message of the two states, unless the user may no longer read it. */
 export function mergeLast(known: ChannelState, told: ChannelState): ChannelState {
   const { last: toldLast, ...rest } = known.activeAt ? { ...told, activeAt: known.activeAt } : told
-  const last = told.head > known.head ? (toldLast ?? known.last) : (known.last ?? toldLast)
+  // An erasure may have rewritten the text that is known here.
+  const knownLast = told.historyVersion === known.historyVersion ? known.last : undefined
+  const last = told.head > known.head ? (toldLast ?? knownLast) : (knownLast ?? toldLast)
   return last === undefined || last.seq < told.floor ? rest : { ...rest, last }
 }

@@ -70,9 +70,10 @@ export function queuedReplyCount(entries: readonly Entry[], root: Entry, queue: 
 
 /** Counts a live reply that lies beyond the window's end. */
 export function withDistantReply(entries: readonly Entry[], reply: Entry): readonly Entry[] {
-  const rootSeq = isThreadOnly(reply)
-    ? windowThreads(entries).rootOf.get(reply.data?.thread?.root ?? reply.target ?? 0)
-    : undefined
+  const rootSeq =
+    isThreadOnly(reply) && !reply.deleted
+      ? windowThreads(entries).rootOf.get(reply.data?.thread?.root ?? reply.target ?? 0)
+      : undefined
   if (rootSeq === undefined) return entries
   return entries.map((root) => {
     if (root.seq !== rootSeq) return root
@@ -83,9 +84,22 @@ export function withDistantReply(entries: readonly Entry[], reply: Entry): reado
   })
 }
 
+/** Whether `change` may remove a counted reply that lies beyond the window's end. */
+export function changesDistantReply(entries: readonly Entry[], change: Entry): boolean {
+  const { target = 0 } = change
+  return (
+    endsThreadOnly(change) &&
+    target > (entries.at(-1)?.seq ?? 0) &&
+    entries.some(({ thread }) => target <= (thread?.threadOnly?.lastSeq ?? 0))
+  )
+}
+
+const endsThreadOnly = ({ kind, data }: Entry): boolean =>
+  kind === 'delete' || (kind === 'edit' && !data?.threadOnly)
+
 /** Lowers the page's count if `change` deletes a loaded thread-only reply or moves it to the channel. Call it before the change is applied. */
 export function withoutChangedReply(entries: readonly Entry[], change: Entry): readonly Entry[] {
-  if (change.kind !== 'delete' && (change.kind !== 'edit' || change.data?.threadOnly)) return entries
+  if (!endsThreadOnly(change)) return entries
   const reply = entries.find(({ seq }) => seq === change.target)
   if (!reply || !isThreadOnly(reply) || reply.deleted || (reply.revision ?? 0) >= change.seq) return entries
   const rootSeq = windowThreads(entries).rootOf.get(reply.seq)

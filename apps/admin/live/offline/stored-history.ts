@@ -1,7 +1,7 @@
 /**
  * Keeps the channel list, names, alarm templates and the newest messages of recent conversations in the message store, as one row.
  * It follows the connection independently of the conversations on screen, whose windows may be anywhere in the past.
- * Every edit or deletion advances a channel's head, so a stored page with the node's head is current.
+ * A stored page is current if it has the channel's head and `historyVersion`.
  */
 
 import type { Client } from '@holdfast/api/client'
@@ -11,7 +11,7 @@ import type { QueryKey } from '@tanstack/react-query'
 import { queryClient, trpc } from '../../lib/api.ts'
 import { paths } from '../../lib/paths.ts'
 import { isCurrentHistory } from '../../lib/storage/upgrade.ts'
-import { type Conversation, receive, showPage } from '../channels/conversation.ts'
+import { type Conversation, isOutdated, reachesHead, receive } from '../channels/conversation.ts'
 import type { LiveState } from '../live-state.ts'
 import type { Messaging } from '../messaging.ts'
 import { people } from '../people/people.ts'
@@ -84,6 +84,8 @@ export class StoredHistory {
   #queries: StoredQuery[] = []
   #timer: ReturnType<typeof setTimeout> | null = null
   #isFetching = false
+  /** Whether something has changed during the current fetch. */
+  #isDueAgain = false
   #isStopped = false
   #endings: (() => void)[] = []
 
@@ -99,7 +101,7 @@ export class StoredHistory {
     this.#opened = history?.opened ?? []
     this.#queries = history?.queries ?? []
     people.restore(history?.people ?? [])
-    messaging.storedConversation = (channel) => this.#conversations.get(channel)
+    messaging.loader.storedConversation = (channel) => this.#page(channel)
     const show = () => {
       if (history !== null) messaging.showStored(history.me, history.channels)
     }
@@ -156,10 +158,15 @@ export class StoredHistory {
   #receive(entry: Entry): void {
     const known = this.#conversations.get(entry.channel)
     if (known === undefined || entry.seq <= known.head) return
-    // A notice with a target changes how earlier messages are shown.
-    const isOutdated = entry.seq > known.head + 1 || (entry.kind === 'notice' && entry.target !== undefined)
-    if (isOutdated) this.#conversations.delete(entry.channel)
+    if (entry.seq > known.head + 1) this.#conversations.delete(entry.channel)
     else this.#conversations.set(entry.channel, trim(receive(known, entry), known.floor))
+  }
+
+  /** The stored page without its expired entries. There is none if its messages have changed without an entry. */
+  #page(id: string): Conversation | undefined {
+    const [known, channel] = [this.#conversations.get(id), this.#messaging.state.channels.get(id)]
+    if (known === undefined || channel === undefined) return known
+    return isOutdated(known, channel) ? undefined : trim(known, channel.floor)
   }
 
   #schedule(): void {
@@ -172,11 +179,12 @@ export class StoredHistory {
   async #sync(): Promise<void> {
     if (!mayStore(this.#person)) this.#conversations.clear()
     if (!this.#isCurrent) return
-    const opened = new Set([...this.#messaging.recentlyOpened, ...this.#opened])
+    const opened = new Set([...this.#messaging.loader.recentlyOpened, ...this.#opened])
     this.#opened = [...opened].slice(0, storedConversationsMax)
     const wanted = chooseConversations(this.#messaging.state.channels, this.#opened)
     for (const id of this.#conversations.keys()) if (!wanted.includes(id)) this.#conversations.delete(id)
-    if (!this.#isFetching) await this.#fetchOutdated(wanted)
+    if (this.#isFetching) this.#isDueAgain = true
+    else await this.#fetchOutdated(wanted)
     this.#write()
   }
 
@@ -184,25 +192,34 @@ export class StoredHistory {
     this.#isFetching = true
     for (const id of wanted) {
       const head = this.#messaging.state.channels.get(id)?.head
-      if (!this.#isCurrent || head === this.#conversations.get(id)?.head) continue
+      if (!this.#isCurrent || head === this.#page(id)?.head) continue
       try {
-        const page = await this.#client.history(id, { limit: storedEntriesMax })
-        this.#conversations.set(id, trim(showPage(page), page.floor))
+        await this.#messaging.loader.readWindow(
+          id,
+          () => this.#client.history(id, { limit: storedEntriesMax }),
+          (page) => {
+            // A node that lags may have left out a deletion.
+            if (reachesHead(page)) this.#conversations.set(id, trim(page, page.floor))
+            else this.#conversations.delete(id)
+          },
+        )
       } catch {
         // The outdated page may hold deleted messages. The next change fetches it again.
         this.#conversations.delete(id)
       }
     }
     this.#isFetching = false
+    if (this.#isDueAgain) this.#schedule()
+    this.#isDueAgain = false
   }
 
   #write(): void {
     const { me, channels } = this.#messaging.state
     if (!this.#isCurrent || me === null) return
     const conversations: History['conversations'] = []
-    for (const [id, conversation] of this.#conversations) {
-      const channel = channels.get(id)
-      if (channel !== undefined) conversations.push([id, trim(conversation, channel.floor)])
+    for (const id of channels.keys()) {
+      const page = this.#page(id)
+      if (page !== undefined) conversations.push([id, page])
     }
     const named = new Set([
       me.id,

@@ -119,7 +119,7 @@ function Chat() {
   useSilences()
   const onJump = useCallback(
     (next: number | null) => {
-      if (id !== null && next !== seq) showMessage(id, next)
+      if (id !== null && (next !== null || seq !== null)) showMessage(id, next)
     },
     [id, seq],
   )

@@ -2,8 +2,6 @@
 import { kindOfFile, voiceNoteSeconds } from '@holdfast/api/contract/file-types'
 import type { FileView } from '@holdfast/api/contract/files'
 import { t } from '@lingui/core/macro'
-import { useState } from 'react'
-import { useFailoverNode } from '../../../lib/failover/current-node.ts'
 import { formatBytes } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
 import { smallPictureBytes } from '../../../lib/pictures/pictures.ts'
@@ -11,6 +9,7 @@ import { VoicePlayer } from '../voice/voice-player.tsx'
 import { FileIcon } from './file-icon.tsx'
 import css from './files.module.css'
 import { SentPicture } from './sent-picture.tsx'
+import { useRefusal } from './use-refusal.ts'
 import { isViewable } from './viewable.ts'
 
 interface FileProps {
@@ -40,10 +39,7 @@ export function MessageFiles({ files, ...props }: MessageFilesProps) {
 
 function CarriedFile(props: FileProps) {
   const { file, tabIndex, onOpen } = props
-  const node = useFailoverNode()
-  // An image that failed at one node is tried again at the next.
-  const [refusedAt, setRefusedAt] = useState<string | null>()
-  const isRefused = refusedAt === node
+  const [isRefused, refuse] = useRefusal()
   if (file.expired || file.held) return <FileCard {...props} />
   const seconds = voiceNoteSeconds(file)
   if (seconds !== null) return <VoicePlayer src={paths.file(file.id)} seconds={seconds} tabIndex={tabIndex} />
@@ -61,7 +57,7 @@ function CarriedFile(props: FileProps) {
         src={paths.file(file.preview ?? file.id)}
         alt={file.name}
         placeholder={<span className={css.placeholder} data-name={file.name} />}
-        onRefused={() => setRefusedAt(node)}
+        onRefused={refuse}
       />
     </button>
   )

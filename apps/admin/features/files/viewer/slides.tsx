@@ -5,20 +5,14 @@ import { t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
 import { type SyntheticEvent, useState } from 'react'
 import type { ContainerRect } from 'yet-another-react-lightbox'
-import { fetchAtNode, useFailoverNode } from '../../../lib/failover/current-node.ts'
+import { fetchAtNode } from '../../../lib/failover/current-node.ts'
 import { useNodeUrl } from '../../../lib/failover/use-node-url.ts'
 import { paths } from '../../../lib/paths.ts'
 import { smallPictureBytes } from '../../../lib/pictures/pictures.ts'
 import { SentPicture } from '../attachments/sent-picture.tsx'
+import { useRefusal } from '../attachments/use-refusal.ts'
 import { TextContent } from './text-content.tsx'
 import css from './viewer.module.css'
-
-/** A file that failed at one node is tried again at the next. */
-function useRefusal(): [isRefused: boolean, refuse: () => void] {
-  const node = useFailoverNode()
-  const [refusedAt, setRefusedAt] = useState<string | null>()
-  return [refusedAt === node, () => setRefusedAt(node)]
-}
 
 /** Says whether the file or the browser is the reason. */
 function NotShown({ path }: { path: string }) {

@@ -28,8 +28,8 @@ const keyOf = (files: readonly ViewedFile[]) => files.map(({ seq, id }) => `${se
 /** A photo among the conversation's photos, or any other file alone. When the current photo is deleted, its neighbour takes its place. */
 export function useGallery({ channel, opened, messages, isLimited = false }: GallerySource) {
   const isListed = !isLimited && (isPhoto(opened) || messages.length === 0)
-  const { data, hasNextPage, isFetching, isError, fetchNextPage } = useSentFiles(channel, isListed)
-  const listed = (isListed && data?.pages.flatMap((page) => page.files)) || []
+  const { query, files: listed } = useSentFiles(channel, isListed)
+  const { hasNextPage, isFetching, isError, fetchNextPage } = query
   const all = galleryOf(messages, listed)
   const current = isPhoto(opened)
     ? all.filter(isPhoto)

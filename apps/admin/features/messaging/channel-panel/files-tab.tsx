@@ -16,6 +16,7 @@ import { smallPictureBytes } from '../../../lib/pictures/pictures.ts'
 import { useAuthorOf } from '../../../live/people/use-authors.tsx'
 import { FileIcon } from '../../files/attachments/file-icon.tsx'
 import { SentPicture } from '../../files/attachments/sent-picture.tsx'
+import { useRefusal } from '../../files/attachments/use-refusal.ts'
 import { useSentFiles } from '../../files/attachments/use-sent-files.ts'
 import { isViewable } from '../../files/attachments/viewable.ts'
 import { ActionRow } from './action-row.tsx'
@@ -28,8 +29,7 @@ const FileViewer = lazy(async () => ({
 export function FilesTab({ channel }: { channel: ChannelState }) {
   const authorOf = useAuthorOf()
   const [viewed, setViewed] = useState<SentFile | null>(null)
-  const query = useSentFiles(channel)
-  const files = query.data?.pages.flatMap((page) => page.files) ?? []
+  const { query, files } = useSentFiles(channel)
   return (
     <>
       <ul aria-label={t`Files`} className={css.list}>
@@ -73,7 +73,7 @@ function FileLink({
   sender: string | undefined
   onView: () => void
 }) {
-  const [isRefused, setIsRefused] = useState(false)
+  const [isRefused, refuse] = useRefusal()
   const unavailable = file.expired ? t`no longer available` : file.held && t`quarantined: may contain malware`
   const hasThumbnail =
     kindOfFile(file.type) === 'picture' && (file.preview !== undefined || file.size <= smallPictureBytes)
@@ -81,11 +81,7 @@ function FileLink({
     <>
       <span className={css.thumbnail}>
         {hasThumbnail && !unavailable && !isRefused ? (
-          <SentPicture
-            src={paths.file(file.preview ?? file.id)}
-            alt=""
-            onRefused={() => setIsRefused(true)}
-          />
+          <SentPicture src={paths.file(file.preview ?? file.id)} alt="" onRefused={refuse} />
         ) : (
           <FileIcon type={file.type} />
         )}

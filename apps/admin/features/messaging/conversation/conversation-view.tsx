@@ -5,7 +5,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import { t } from '@lingui/core/macro'
 import { memo, useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } from 'react'
 import css from '../../../components/chat/messages.module.css'
-import { openPanel } from '../../../components/chat/panel-address.ts'
+import { openPanel, useRepeatedJumps } from '../../../components/chat/panel-address.ts'
 import { Tag } from '../../../components/chat/tag.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
@@ -92,19 +92,20 @@ export const ConversationView = memo(function ConversationView(props: Conversati
   }
   useThreadRedirect(conversation, jumpTo)
 
+  const repeatedJumps = useRepeatedJumps()
   const load = useCallback(async () => {
     setFailure(null)
     try {
-      await messaging.open(id)
-      if (jumpTo !== null) await messaging.showAround(id, jumpTo)
+      await messaging.loader.open(id)
+      if (jumpTo !== null) await messaging.loader.showAround(id, jumpTo)
     } catch (error) {
       setFailure(error)
     }
   }, [messaging, id, jumpTo])
   // Before the paint, so that stored messages appear in the same frame as the header.
-  // A window that was dropped, because retention overtook it, is loaded again as well.
+  // A window that was dropped, because retention overtook it, is loaded again as well, and so is one that has left `jumpTo`.
   // biome-ignore lint/correctness/useExhaustiveDependencies: see above
-  useLayoutEffect(() => void load(), [load, isLoaded, isStored])
+  useLayoutEffect(() => void load(), [load, isLoaded, isStored, repeatedJumps])
 
   // People who come back to the page find a line above what arrived meanwhile.
   const wasWatched = useRef(isWatched)
@@ -147,20 +148,8 @@ export const ConversationView = memo(function ConversationView(props: Conversati
   // The address may name the message already, although the loaded window has moved away from it.
   useEffect(() => {
     if (requestedSeq !== null && requestedSeq === jumpTo && isLoaded)
-      void tried(messaging.showAround(id, requestedSeq))
+      void tried(messaging.loader.showAround(id, requestedSeq))
   }, [requestedSeq, jumpTo, isLoaded, messaging, id, tried])
-  const jump = useCallback(
-    (seq: number) => {
-      // The address names it already: it is here, perhaps scrolled away.
-      if (seq !== jumpTo) return onJump(seq)
-      const element = document.getElementById(`message-${seq}`)
-      if (element !== null) return element.focus()
-      void tried(messaging.showAround(id, seq)).then(() =>
-        setOpening((now) => ({ ...now, key: now.key + 1 })),
-      )
-    },
-    [jumpTo, onJump, messaging, id, tried],
-  )
   const { actions, composer, mayWrite } = useWriting({
     channel,
     messages: () => [
@@ -168,21 +157,21 @@ export const ConversationView = memo(function ConversationView(props: Conversati
       ...waiting.filter(({ data }) => !data?.threadOnly),
     ],
     autoFocus: props.beginsToWrite,
-    jump,
+    jump: onJump,
     onSent: () => {
       onJump(null)
-      void tried(messaging.showEnd(id))
+      void tried(messaging.loader.showEnd(id))
     },
   })
   const title = channelTitle(channel)
   // Kept the same, so that the timeline does not draw again for every letter that is typed below it.
   const handlers = useMemo<TimelineHandlers>(
     () => ({
-      onOlder: () => void tried(messaging.showOlder(id)),
-      onNewer: () => void tried(messaging.showNewer(id)),
+      onOlder: () => void tried(messaging.loader.showOlder(id)),
+      onNewer: () => void tried(messaging.loader.showNewer(id)),
       onNewest: () => {
         onJump(null)
-        void tried(messaging.showEnd(id))
+        void tried(messaging.loader.showEnd(id))
       },
       onShown: (shown, isAtEnd) => {
         view.current = { shown, isAtEnd }
@@ -197,7 +186,7 @@ export const ConversationView = memo(function ConversationView(props: Conversati
         setOpening((now) => ({ ...now, key: now.key + 1 }))
         setSkipped(null)
         setUnreadAfter(skipped.after)
-        void tried(messaging.showAround(id, skipped.after + 1)).then(() => setIsGoingBack(false))
+        void tried(messaging.loader.showAround(id, skipped.after + 1)).then(() => setIsGoingBack(false))
       },
       onAllRead: () => {
         messaging.reading.markAllRead(id)
@@ -232,7 +221,7 @@ export const ConversationView = memo(function ConversationView(props: Conversati
             <StatusMark person={channel.peer?.id} hasText />
           </div>
         </div>
-        <ChannelTools channel={channel} detail={detail} onJump={jump} onLeft={onBack} />
+        <ChannelTools channel={channel} detail={detail} onJump={onJump} onLeft={onBack} />
       </header>
       {failure !== null && <FailureAlert error={failure} onRetry={() => void load()} />}
       {channel.kind !== 'direct' && <ChannelStatus channel={id} />}

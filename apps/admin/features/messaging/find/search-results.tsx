@@ -12,8 +12,9 @@ import { failureOf } from '../../../lib/errors.ts'
 import { formatDate, formatTime } from '../../../lib/format.ts'
 import { usePageQuery } from '../../../lib/navigation/page-query.ts'
 import { channelTitle } from '../../../live/channels/channel-looks.tsx'
+import { useIsRevised, useRefetchIf } from '../../../live/messages/use-messages.ts'
 import { useEntryText } from '../../../live/use-entry-text.ts'
-import { useLive } from '../../../live/use-messaging.tsx'
+import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
 import { snippetParts } from '../messages/text-parts.ts'
 import find from './find.module.css'
 import css from './search.module.css'
@@ -27,26 +28,29 @@ const lagRetryMs = 2000
 const keyOf = ({ channel, from, id }: SearchHit) => `${channel} ${from} ${id}`
 
 export function SearchResults({ query }: { query: string }) {
-  const { data, error, isFetching, hasNextPage, fetchNextPage, refetch } = useInfiniteQuery({
+  const messaging = useMessaging()
+  const search = useInfiniteQuery({
     queryKey: [...trpc.messages.search.queryKey(), 'pages', query],
-    queryFn: ({ pageParam: offset, signal }) => {
-      const timeZone = localTimeZone()
-      return api.messages.search.query(
-        { text: query, filters: true, timeZone, offset, limit: pageHits },
-        { signal },
-      )
+    queryFn: async ({ pageParam: offset, signal }) => {
+      const input = { text: query, filters: true, timeZone: localTimeZone(), offset, limit: pageHits }
+      return { revision: messaging.state.revision, ...(await api.messages.search.query(input, { signal })) }
     },
     initialPageParam: 0,
     getNextPageParam: ({ more }, _pages, offset) =>
       more && offset + pageHits < maxHits ? offset + pageHits : null,
     placeholderData: keepPreviousData,
-    staleTime: 0,
+    // Nothing keeps a result current that is not shown.
+    gcTime: 0,
     ...polling<{ pages: { lag: number }[] }>(
       (data) => data?.pages.length === 1 && data.pages[0]?.lag !== 0 && lagRetryMs,
     ),
   })
+  const { data, error, isFetching, hasNextPage, fetchNextPage, refetch } = search
+  const found = data?.pages.flatMap((page) => page.hits) ?? []
+  const channels = [...new Set(found.map(({ channel }) => channel))]
+  const isShown = useRefetchIf(useIsRevised(channels, data?.pages), search)
   // A new message shifts the pages, so a hit can be on 2 of them.
-  const hits = [...new Map(data?.pages.flatMap((page) => page.hits).map((hit) => [keyOf(hit), hit])).values()]
+  const hits = isShown ? [...new Map(found.map((hit) => [keyOf(hit), hit])).values()] : []
   const { lag = 0, more = false } = data?.pages.at(-1) ?? {}
   const failure = error === null ? null : failureOf(error)
   const count = more

@@ -17,6 +17,17 @@ import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
 import { type AnyMessage, useQueuedPin } from './queued.tsx'
 import { MessageQuote } from './quote.tsx'
 
+/** Below a pinned message. */
+export function PinnedMark({ channel, seq }: { channel: string; seq: number }) {
+  const isPinned = useLive((state) => state.channels.get(channel)?.pins?.includes(seq) === true)
+  if (!isPinned) return null
+  return (
+    <span className={css.edited}>
+      <ThumbtackIcon /> {t`Pinned`}{' '}
+    </span>
+  )
+}
+
 /** Pins a message for everybody in the channel, or unpins it; nothing for people who may not. */
 export function PinItem({ entry }: { entry: AnyMessage }) {
   const { channel, seq = 0 } = entry

@@ -4,10 +4,11 @@ import type { WithNodeTexts } from '@holdfast/api/client/translation/render'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { t } from '@lingui/core/macro'
 import css from '../../../components/chat/messages.module.css'
+import { useMessage } from '../../../live/messages/use-messages.ts'
 import { useAuthorOf } from '../../../live/people/use-authors.tsx'
 import { usePlainText } from '../rich-text/use-tree.ts'
+import { type AnyMessage, useRevised } from './queued.tsx'
 import { useIsThreadRoot } from './thread-links.tsx'
-import { useReferencedMessage } from './use-referenced-message.ts'
 
 interface Quoted extends WithNodeTexts {
   author: string
@@ -42,6 +43,19 @@ export function Quote({ quoted, remark, tabIndex = -1, onJump }: QuoteProps) {
   )
 }
 
+/** A message with its queued changes. `placeholder` is the text to show while there is none, or after its deletion. */
+export function useQuoted(channel: string, message: MessageRef) {
+  const found = useMessage(channel, message)
+  const entry = useRevised<(AnyMessage & { at: number; revision?: number }) | null | undefined>(found.entry)
+  return { entry, placeholder: placeholderOf(entry, found.isError) }
+}
+
+function placeholderOf(entry: AnyMessage | null | undefined, isError: boolean): string | null {
+  if (entry === undefined) return isError ? t`The message could not be loaded.` : t`Loading…`
+  if (entry === null) return t`This message is no longer available.`
+  return entry.deleted === true ? t`This message was deleted.` : null
+}
+
 interface MessageQuoteProps {
   channel: string
   message: MessageRef
@@ -63,7 +77,7 @@ export function MessageQuote({
   onJump,
 }: MessageQuoteProps) {
   const authorOf = useAuthorOf()
-  const { entry, placeholder } = useReferencedMessage(channel, message)
+  const { entry, placeholder } = useQuoted(channel, message)
   if (!entry) return <Quote quoted={{ author: t`Reply`, text: placeholder ?? '' }} />
   const { seq, revision = 0 } = entry
   const author = authorOf(entry.from).displayName

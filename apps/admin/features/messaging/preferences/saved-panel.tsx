@@ -12,7 +12,7 @@ import { preferencesOf } from '../../../live/channels/preferences.ts'
 import { useSetPreferences } from '../../../live/channels/use-preferences.ts'
 import { useAuthorOf } from '../../../live/people/use-authors.tsx'
 import { useLive } from '../../../live/use-messaging.tsx'
-import { useReferencedMessage } from '../messages/use-referenced-message.ts'
+import { useQuoted } from '../messages/quote.tsx'
 import { usePlainText } from '../rich-text/use-tree.ts'
 import css from './saved.module.css'
 
@@ -59,7 +59,7 @@ function SavedMessage({ channel, seq }: { channel: ChannelState; seq: number }) 
   const { id } = channel
   const authorOf = useAuthorOf()
   const set = useSetPreferences()
-  const { entry, placeholder } = useReferencedMessage(id, seq)
+  const { entry, placeholder } = useQuoted(id, seq)
   const text = usePlainText(entry ?? noText)
   const isGone = entry === null || entry?.deleted === true
   return (

@@ -17,7 +17,7 @@ import { dayTitle } from '../messages/when.ts'
 import { Message } from '../timeline/message.tsx'
 import { PendingMessage, WaitingMessage } from '../timeline/pending-message.tsx'
 import { useAnchoredScroll } from '../timeline/use-anchored-scroll.ts'
-import { liveCount, type Thread } from './thread-feed.ts'
+import { liveCount, type Thread } from './thread.ts'
 import css from './thread-panel.module.css'
 import { useMarkShown } from './use-mark-shown.ts'
 

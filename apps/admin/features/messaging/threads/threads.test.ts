@@ -3,7 +3,8 @@ import type { ThreadView } from '@holdfast/api/contract/messages'
 import { expect, test } from 'vitest'
 import { receive, showPage } from '../../../live/channels/conversation.ts'
 import { queuedReplyCount, storedSummary } from '../../../live/channels/reply-counts.ts'
-import { type Thread, ThreadFeed, threadInWindow } from './thread-feed.ts'
+import { emptyCache, withLiveEntry, withLoaded } from '../../../live/messages/message-cache.ts'
+import { threadInCache, threadInWindow, threadPage } from './thread.ts'
 
 const entry = (seq: number, more: Partial<Entry> = {}): Entry => ({
   ...{ channel: 'c', seq, id: `m${seq}`, from: 'p', at: seq, kind: 'text', body: 'x' },
@@ -62,28 +63,24 @@ test('queued replies count until they are withdrawn, except those that the chann
   ).toBe(1)
 })
 
-test('entries that arrive during a read are applied once, and the node places replies to unloaded messages', async () => {
-  const view = (replies: Entry[], more: boolean): ThreadView => ({
-    ...{ rootSeq: 1, root, replies, more, head: 20 },
-    summary: { replies: 3, lastSeq: 20, lastAt: 20 },
-  })
-  const shown: Thread[] = []
-  const feed = new ThreadFeed(
-    async ({ seq, before }) => {
-      if (seq === 22) return { ...view([], false), rootSeq: 4 }
-      return before === undefined ? view([entry(20, { target: 1 })], true) : view(entries.slice(1, 3), false)
-    },
-    (thread) => shown.push(thread),
-  )
-  const live = [
+test('a thread takes its later replies from the cache, and only the node can place a reply to an unloaded message', () => {
+  const page = (replies: Entry[], more: boolean) => {
+    const summary = { replies: 3, lastSeq: 20, lastAt: 20, threadOnly: counted }
+    return threadPage({ rootSeq: 1, root, replies, more, head: 20, summary } satisfies ThreadView)
+  }
+  const [newest, older] = [page([entry(20, { target: 1 })], true), page(entries.slice(1, 3), false)]
+  const cache = [
     entry(20, { target: 1 }),
     entry(21, { target: 2 }),
     entry(22, { target: 4 }),
     entry(23, { kind: 'edit', target: 20, body: 'edited' }),
-  ]
-  await Promise.all([feed.load(1), ...live.map((each) => feed.receive(each))])
-  expect(shown.at(-1)).toMatchObject({ olderCount: 2, replies: [{ seq: 20, body: 'edited' }, { seq: 21 }] })
-  await feed.loadOlder()
-  expect(shown.at(-1)?.replies.map(({ seq }) => seq)).toEqual([2, 3, 20, 21])
-  expect(shown.at(-1)).toMatchObject({ hasOlder: false, olderCount: 0 })
+    entry(24, { target: 3, data: { ...data, thread: { root: 1, participants: [] } } }),
+  ].reduce(withLiveEntry, withLoaded(emptyCache, newest.entries))
+  expect(threadInCache(cache.messages, [newest])).toMatchObject({
+    ...{ olderCount: 2, olderThreadOnly: 2, hasUnplaced: true },
+    replies: [{ seq: 20, body: 'edited' }, { seq: 24 }],
+  })
+  const whole = threadInCache(withLoaded(cache, older.entries).messages, [newest, older])
+  expect(whole?.replies.map(({ seq }) => seq)).toEqual([2, 3, 20, 21, 24])
+  expect(whole).toMatchObject({ hasOlder: false, olderCount: 0, hasUnplaced: false })
 })

@@ -16,6 +16,7 @@ import { useEntryText } from '../../../live/use-entry-text.ts'
 import { useLive } from '../../../live/use-messaging.tsx'
 import { MessageFiles } from '../../files/attachments/message-files.tsx'
 import { AuthorName, AuthorPicture } from '../../identity/profile/author-name.tsx'
+import { PinnedMark } from '../messages/pins.tsx'
 import { QueuedLabels, useRevised } from '../messages/queued.tsx'
 import { ReplyQuote } from '../messages/quote.tsx'
 import { ReactionBar } from '../messages/reactions.tsx'
@@ -95,6 +96,7 @@ function Content({ entry, active, actions, hasReceipts }: MessageProps & { hasRe
       </MessageAlarm>
       {entry.revision !== undefined && <span className={css.edited}>{t`(edited)`}</span>}
       {hasReceipts && <QueuedLabels message={entry} />}
+      {hasReceipts && <PinnedMark channel={entry.channel} seq={entry.seq} />}
       {hasReceipts && <SavedMark channel={entry.channel} seq={entry.seq} />}
       {entry.data?.imported && <span className={css.edited}>{importedText(entry.writtenAt)}</span>}
       {entry.writtenAt !== undefined && !entry.data?.imported && (
@@ -114,6 +116,7 @@ export const Message = memo(function Message(stored: MessageProps) {
   const hasReceipts = useLive(
     (state) =>
       state.waiting.has(entry.channel) ||
+      state.channels.get(entry.channel)?.pins?.includes(entry.seq) === true ||
       preferencesOf(state, entry.channel).saved?.includes(entry.seq) === true,
   )
   const isInThread = useContext(ThreadRoot) !== null

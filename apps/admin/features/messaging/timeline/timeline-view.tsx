@@ -15,6 +15,7 @@ import {
   useState,
 } from 'react'
 import css from '../../../components/chat/messages.module.css'
+import { useRepeatedJumps } from '../../../components/chat/panel-address.ts'
 import { nodeNow } from '../../../lib/clock.ts'
 import { useAlarms } from '../../../live/alarms/use-alarms.ts'
 import { type Conversation, hasOlder } from '../../../live/channels/conversation.ts'
@@ -83,6 +84,7 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
   const wasAtEnd = useRef(isAtEnd)
   const { channel, isAttended } = props
   const urgentSeq = useUrgent(({ requested }) => (requested?.channel === channel ? requested.seq : null))
+  const jumpKey = `${jumpTo} ${useRepeatedJumps()}`
   const rendered = useRenderedRows({
     conversation,
     beginAt:
@@ -90,6 +92,7 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
         ? props.unreadAfter + 1
         : null,
     jumpTo,
+    jumpKey,
     requested: urgentSeq,
     onOlder: handlers.onOlder,
     onNewer: handlers.onNewer,
@@ -148,13 +151,13 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
     shownSend.current = newestSend
   }, [newestSend, showEnd])
 
-  const shownJump = useRef<number | null>(null)
+  const shownJump = useRef<string | null>(null)
   useEffect(() => {
     if (jumpTo === null) shownJump.current = null
-    if (jumpTo === null || shownJump.current === jumpTo) return
+    if (jumpTo === null || shownJump.current === jumpKey) return
     const element = scroller.current?.querySelector<HTMLElement>(`[data-seq="${jumpTo}"]`)
     if (!element) return
-    shownJump.current = jumpTo
+    shownJump.current = jumpKey
     toElement(element)
     setActive(jumpTo)
     element.focus({ preventScroll: true })
@@ -180,10 +183,16 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
         ? undefined
         : items.findLast(({ kind, seq }) => kind === 'message' && rendered.has(seq))?.seq
 
+  // The focus moves on mouse-down. If the active message's receipt line moved with it, the rows would shift and the click would miss.
+  const [pressed, setPressed] = useState<{ tabStop: number | undefined } | null>(null)
+  const onMouseDown = () => {
+    setPressed({ tabStop })
+    window.addEventListener('mouseup', () => setTimeout(setPressed, 0, null), { once: true, capture: true })
+  }
   /** Of own messages, and for everybody of those that somebody marked as important. */
   const showsReceipts = ({ entry }: { entry: Entry }, index: number) =>
     entry.priority !== undefined ||
-    (entry.from === me && (closesGroup(items, index) || tabStop === entry.seq))
+    (entry.from === me && (closesGroup(items, index) || (pressed ? pressed.tabStop : tabStop) === entry.seq))
 
   const onKeyDown = (event: KeyboardEvent<HTMLDivElement>) => {
     const step = { ArrowUp: -1, ArrowDown: 1 }[event.key]
@@ -210,7 +219,13 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
         </div>
       )}
       {/* biome-ignore lint/a11y/noStaticElementInteractions: arrow keys move between the focusable messages inside */}
-      <div ref={scroller} className={css.scroller} onScroll={onScroll} onKeyDown={onKeyDown}>
+      <div
+        ref={scroller}
+        className={css.scroller}
+        onScroll={onScroll}
+        onKeyDown={onKeyDown}
+        onMouseDownCapture={onMouseDown}
+      >
         <div ref={spacer} />
         {rowsAbove > 0 ? null : conversation.isOffline &&
           props.isDisconnected &&

@@ -26,6 +26,8 @@ interface RenderedRowsOptions {
   beginAt: number | null
   /** A row that is rendered as soon as it is loaded. */
   jumpTo: number | null
+  /** Changes with each jump, also to the same row. */
+  jumpKey: string
   /** A row that stays rendered. */
   requested: number | null
   onOlder: () => void
@@ -37,6 +39,7 @@ export function useRenderedRows({
   conversation,
   beginAt,
   jumpTo,
+  jumpKey,
   requested,
   onOlder,
   onNewer,
@@ -56,13 +59,13 @@ export function useRenderedRows({
   const [range, setRange] = useState(() => rangeAround(rows, beginAt ?? end))
   const [seeksEnd, setSeeksEnd] = useState(false)
   const [isScrolling, setIsScrolling] = useState(false)
-  const [jumped, setJumped] = useState<number | null>(null)
+  const [jumped, setJumped] = useState<string | null>(null)
   const has = (seq: number) => seq >= range.from && seq <= range.to
   const target = jumpTo !== null && rows.sequences.includes(jumpTo) ? jumpTo : null
   if (requested !== null && !has(requested) && rows.sequences.includes(requested))
     setRange(rangeAround(rows, requested))
-  else if (target !== jumped && (target !== null || jumpTo === null)) {
-    setJumped(target)
+  else if (jumpKey !== jumped && (target !== null || jumpTo === null)) {
+    setJumped(jumpKey)
     if (target !== null && !has(target)) setRange(rangeAround(rows, target))
   } else if (seeksEnd && rows.isAtHead) {
     setSeeksEnd(false)

@@ -81,6 +81,8 @@ export class UrgentInbox {
     const endings = [
       live.subscribe(() => {
         if (live.state.channels === channels) return
+        for (const { id, historyVersion } of live.state.channels.values())
+          if (historyVersion !== channels.get(id)?.historyVersion) this.#askedAbove.delete(id)
         channels = live.state.channels
         this.#refresh()
       }),

@@ -4,54 +4,45 @@ import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
-import { createContext, type ReactNode, useContext, useEffect, useState } from 'react'
+import { useQuery } from '@tanstack/react-query'
+import { createContext, type ReactNode, useContext } from 'react'
 import { FailureAlert } from '../../../../components/failures/failure-alert.tsx'
 import { api } from '../../../../lib/api.ts'
 import { noneWaiting, type WaitingMessage } from '../../../../live/live-state.ts'
+import { cacheOf } from '../../../../live/messages/message-store.ts'
+import { useCacheOptions } from '../../../../live/messages/use-messages.ts'
 import { useLive, useMessaging } from '../../../../live/use-messaging.tsx'
 import { useRevised } from '../../../messaging/messages/queued.tsx'
 import { MessageBody } from '../../../messaging/timeline/message-body.tsx'
 import { AlarmFiles } from '../../card/alarm-files.tsx'
 import { shortTime } from '../../card/alarm-state.tsx'
 import css from './board.module.css'
-import { followRecent, type RecentMessages } from './recent-messages.ts'
+import { readRecent } from './recent-messages.ts'
 
 /**
- * Includes the messages that are queued at this site. Without a channel, it reads nothing.
+ * Includes the messages that are queued at this site. With an empty channel ID, it reads nothing.
  * @param seq the alarm's sequence in this channel; 0: it has none, so its time decides
  */
-function useMessagesSince(channel: string | undefined, { seq, at }: Pick<AlarmView, 'seq' | 'at'>) {
-  const messaging = useMessaging()
+function useMessagesSince(channel: string, { seq, at }: Pick<AlarmView, 'seq' | 'at'>) {
+  const { loader } = useMessaging()
   const isConnected = useLive((state) => state.link.state === 'live')
-  const floor = useLive((state) => state.channels.get(channel ?? '')?.floor)
-  const waiting = useLive((state) => state.waiting.get(channel ?? '') ?? noneWaiting)
-  const [recent, setRecent] = useState<RecentMessages>({ messages: [], isTruncated: false })
-  const [error, setError] = useState<unknown>(null)
-  const [attempt, setAttempt] = useState(0)
-  // biome-ignore lint/correctness/useExhaustiveDependencies: the extra values are the reasons to read again
-  useEffect(() => {
-    if (channel === undefined || !isConnected) return
-    setError(null)
-    return followRecent(
-      {
-        read: (range) => api.messages.page.query({ channel, ...range }),
-        onEntry: (receive) => messaging.onEntry((entry) => entry.channel === channel && receive(entry)),
-      },
-      {
-        isRecent: (entry) => (seq > 0 ? entry.seq > seq : entry.at >= at),
-        onChange: setRecent,
-        onError: setError,
-      },
-    )
-  }, [messaging, channel, seq, at, isConnected, floor, attempt])
-  const queued = waiting.filter((each) => each.kind === 'text' && each.at >= at)
+  const isReadable = useLive((state) => state.channels.has(channel))
+  const cached = useLive((state) => cacheOf(state, channel).messages)
+  const waiting = useLive((state) => state.waiting.get(channel) ?? noneWaiting)
+  const isRecent = (entry: Entry) => (seq > 0 ? entry.seq > seq : entry.at >= at)
+  const read = () => readRecent((range) => api.messages.page.query({ channel, ...range }), isRecent)
+  const { data, error, refetch } = useQuery({
+    ...useCacheOptions(channel, ['since', seq, at], isConnected),
+    queryFn: () => loader.loadIntoCache(channel, read),
+  })
+  const messages = [...cached.filter(isRecent), ...waiting.filter((each) => each.at >= at)]
   return {
-    messages: floor === undefined ? [] : [...recent.messages, ...queued],
+    messages: isReadable ? messages.filter(({ kind }) => kind === 'text') : [],
     problem:
       error !== null ? (
-        <FailureAlert error={error} onRetry={() => setAttempt(attempt + 1)} />
+        <FailureAlert error={error} onRetry={() => void refetch()} />
       ) : (
-        recent.isTruncated && <small>{t`Earlier messages are in the conversation.`}</small>
+        data?.isTruncated && <small>{t`Earlier messages are in the conversation.`}</small>
       ),
   }
 }
@@ -60,7 +51,7 @@ const ChannelMessages = createContext<(ReturnType<typeof useMessagesSince> & { a
 
 /** Reads the alarm's channel once for all rows, while somebody needs help. */
 export function HelpMessagesProvider({ alarm, children }: { alarm: AlarmView; children: ReactNode }) {
-  const recent = useMessagesSince(alarm.helpRequests ? alarm.channel : undefined, alarm)
+  const recent = useMessagesSince(alarm.helpRequests ? alarm.channel : '', alarm)
   return <ChannelMessages value={{ ...recent, at: alarm.at }}>{children}</ChannelMessages>
 }
 
@@ -68,7 +59,7 @@ export function HelpMessagesProvider({ alarm, children }: { alarm: AlarmView; ch
 export function HelpMessages({ person }: { person: string }) {
   const inChannel = useContext(ChannelMessages)
   const direct = useLive((state) => [...state.channels.values()].find(({ peer }) => peer?.id === person)?.id)
-  const inDirect = useMessagesSince(inChannel ? direct : undefined, { seq: 0, at: inChannel?.at ?? 0 })
+  const inDirect = useMessagesSince((inChannel && direct) || '', { seq: 0, at: inChannel?.at ?? 0 })
   const messages = [...(inChannel?.messages ?? []), ...inDirect.messages]
     .filter(({ from }) => from === person)
     .sort((a, b) => a.at - b.at)
