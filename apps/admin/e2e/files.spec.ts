@@ -116,6 +116,22 @@ test('files are chosen, dropped and pasted, and everybody in the channel has the
   await bring(ana.page, 'paste', 'pasted.txt')
   await expect(attached(ana.page).getByRole('listitem')).toHaveCount(4)
   await ana.page.getByRole('button', { name: 'Remove dropped.txt' }).click()
+
+  // A TIFF cannot be cleaned, whatever its name. It is attached only on request, also without a network.
+  const scan = { name: 'scan.jpg', mimeType: 'image/jpeg', buffer: Buffer.from(`II*\0${place}`) }
+  const question = ana.page.getByRole('dialog', { name: 'Metadata cannot be removed' })
+  await attach(ana.page, [scan])
+  await expect(question).toContainText('scan.jpg')
+  await expect(question.getByRole('button', { name: 'Do not attach' })).toBeFocused()
+  await expectAccessible(ana.page)
+  await ana.page.keyboard.press('Enter')
+  await expect(question).toHaveCount(0)
+  await expect(attached(ana.page).getByRole('listitem')).toHaveCount(3)
+  await ana.page.context().setOffline(true)
+  await attach(ana.page, [scan])
+  await question.getByRole('button', { name: 'Attach with metadata' }).click()
+  await ana.page.getByRole('button', { name: 'Remove scan.jpg' }).click()
+  await ana.page.context().setOffline(false)
   await send(ana.page)
 
   // Nothing was written: the files speak for themselves.

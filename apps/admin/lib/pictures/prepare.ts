@@ -1,28 +1,31 @@
 /** Removes an image's metadata before it leaves the browser. */
+import { blobSource, formatOf } from '@holdfast/api/client/images/format'
 
-/** `unchanged`: the file is no image, or has nothing to remove. */
+/** `unchanged`: the file is no image, or has nothing to remove. `uncleanable`: it is sent only if the user agrees. */
 export type Prepared = { kind: 'unchanged' } | { kind: 'cleaned'; content: Blob } | { kind: 'uncleanable' }
 
-const imageBytesMax = 256 * 1024 ** 2
+/** On a connection that has stalled, a request for code can hang for minutes. */
+const loadTimeoutMs = 3_000
 
-export async function prepareFile(file: File): Promise<Prepared> {
-  const load = cleaners[file.type]
-  if (load === undefined) return { kind: 'unchanged' }
-  const clean = await load().catch(() => null)
-  if (clean === null || file.size > imageBytesMax) return { kind: 'uncleanable' }
-  const parts = clean(new Uint8Array(await file.arrayBuffer()))
-  return parts === null
-    ? { kind: 'unchanged' }
-    : { kind: 'cleaned', content: new Blob(parts, { type: file.type }) }
-}
+export const loadCleaner = () => import('@holdfast/api/client/images/clean')
 
-type Clean = (photo: Uint8Array<ArrayBuffer>) => Uint8Array<ArrayBuffer>[] | null
-const heif = async () => (await import('./heif.ts')).withoutPlaceInHeif
-const cleaners: Partial<Record<string, () => Promise<Clean>>> = {
-  'image/jpeg': async () => (await import('./jpeg.ts')).withoutPlace,
-  'image/webp': async () => (await import('./webp.ts')).withoutAbout,
-  'image/png': async () => (await import('./png.ts')).withoutPlaceInPng,
-  'image/heic': heif,
-  'image/heif': heif,
-  'image/avif': heif,
+const loadCleanerSoon = (): ReturnType<typeof loadCleaner> =>
+  new Promise((resolve, reject) => {
+    const timer = setTimeout(() => reject(new Error('The cleaner did not load in time.')), loadTimeoutMs)
+    loadCleaner()
+      .then(resolve, reject)
+      .finally(() => clearTimeout(timer))
+  })
+
+/** Never rejects: a file that cannot be checked, because it or the cleaner cannot be loaded, counts as uncleanable. */
+export const prepareFile = (file: File): Promise<Prepared> =>
+  cleanBlob(file).catch(() => ({ kind: 'uncleanable' }))
+
+/** @throws when the file cannot be read, or the cleaner cannot be loaded */
+export async function cleanBlob(blob: Blob): Promise<Prepared> {
+  const source = blobSource(blob)
+  if ((await formatOf(source)) === null) return { kind: 'unchanged' }
+  const result = await (await loadCleanerSoon()).cleanFile(source)
+  if (result.kind !== 'cleaned') return result
+  return { kind: 'cleaned', content: new Blob([result.content], { type: blob.type }) }
 }

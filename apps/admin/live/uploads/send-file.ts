@@ -1,4 +1,5 @@
 import { UnreachableError } from '@holdfast/api/client/errors'
+import { FileChangedError } from '@holdfast/api/client/upload-errors'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { kindOfFile } from '@holdfast/api/contract/file-types'
 import { t } from '@lingui/core/macro'
@@ -6,7 +7,7 @@ import { api, noteFailure } from '../../lib/api.ts'
 import { markUnreachable, responds } from '../../lib/connection/reachability.ts'
 import { failureOf } from '../../lib/errors.ts'
 import { nodeAccess } from '../../lib/failover/current-node.ts'
-import { prepareFile } from '../../lib/pictures/prepare.ts'
+import { cleanBlob, loadCleaner } from '../../lib/pictures/prepare.ts'
 import type { SendFile } from './file-upload.ts'
 
 /** Loaded with the first file, so that the page does not carry it. */
@@ -16,6 +17,7 @@ const loadUploader = () =>
     import('../../lib/auth/browser-proof.ts'),
     import('../../lib/pictures/pictures.ts'),
     import('../../lib/failover/upload-stack.ts'),
+    loadCleaner(),
   ])
 
 const notResponding = (cause: unknown) =>
@@ -29,17 +31,19 @@ async function loadAgain(cause: unknown): ReturnType<typeof loadUploader> {
 }
 
 /**
- * Uploads a file to the current node: 1 a photo goes without the place where it was taken, unless that is kept ·
- * 2 a large picture gets a small one, which is uploaded first · 3 then the file.
+ * Uploads a file to the current node. An image loses its metadata, unless the sender chose the original, and a large one gets a
+ * preview, which is uploaded first. A file that cannot be cleaned is sent as it is: the sender agreed when they attached it.
  */
 export const sendFile: SendFile = async (original, { name, type, signal, ...options }) => {
   const [{ upload }, { provingKey }, { previewOf }, { uploadStack }] = await loadUploader().catch(loadAgain)
-  const prepared = await prepareFile(new File([original], name, { type }))
-  const placeless = prepared.kind === 'cleaned' ? prepared.content : null
-  const content = placeless === null || options.keepsPlace ? original : placeless
+  // Not `prepareFile`, which would turn a failure into a file that is sent with its metadata.
+  const prepared = await cleanBlob(original).catch((cause) => {
+    throw new FileChangedError(name, { cause })
+  })
+  const content = prepared.kind === 'cleaned' && !options.keepsPlace ? prepared.content : original
   const small = await previewOf(content, type)
   const isPicture = kindOfFile(type) === 'picture'
-  options.onFound({ hasPlace: placeless !== null, picture: small ?? (isPicture ? content : null) })
+  options.onFound({ hasPlace: prepared.kind === 'cleaned', picture: small ?? (isPicture ? content : null) })
   const { url, ...credentials } = await nodeAccess(await provingKey())
   const access = { urls: [url], signal, httpStack: uploadStack, ...credentials }
   try {

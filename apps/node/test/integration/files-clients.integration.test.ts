@@ -1,9 +1,11 @@
 /** Transfers by the command and by pages of other origins. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setImmediate as turn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { runCommand } from '../command.ts'
+import { command, runCommand } from '../command.ts'
 import { ask } from '../file-client.ts'
 import { eventually, testPassword } from '../harness.ts'
 import { changeSettings, sharedFacility } from '../shared-facility.ts'
@@ -22,7 +24,7 @@ test('a page of an allowed origin may read and send the headers that resume an u
   )
 })
 
-test('regression: the command copes with unusual names, a GPS location and a file that shrinks', async () => {
+test('regression: the command copes with unusual names, metadata and a file that shrinks', async () => {
   const { node } = shared
   const person = await node.newPerson()
   const home = folder()
@@ -37,20 +39,39 @@ test('regression: the command copes with unusual names, a GPS location and a fil
     code: 0,
   })
   const channel = await node.newChannel([person])
-  const paths = [
-    file('Prüfung.txt', 'passed'),
-    file('.env', 'A=1'),
-    file('pump.jpg', '<x exif:GPSLatitude="52N"/>'),
-  ]
-  expect(await holdfast('send', channel, '--file', ...paths)).toMatchObject({
-    code: 0,
-    err: expect.stringContaining('pump.jpg is sent unchanged, including its GPS location'),
-  })
+  const image = 'GIF89a\0\0\0\0\0\0\0;'
+  const paths = [file('Prüfung.txt', 'passed'), file('.env', 'A=1'), file('pump.jpg', `${image} 58N 8E`)]
+  expect(await holdfast('send', channel, '--file', ...paths)).toMatchObject({ code: 0 })
   const { files } = await node.owner.api.files.list.query({ channel })
   expect(files.map(({ name }) => name)).toEqual(['Prüfung.txt', '.env', 'pump.jpg'])
   const out = join(home, '水'.repeat(85))
   expect(await holdfast('files', 'get', files[0]?.id ?? '', '--out', out)).toMatchObject({ code: 0 })
   expect(readFileSync(out, 'utf8')).toBe('passed')
+  expect(await holdfast('files', 'get', files[2].id, '--out', '-')).toMatchObject({ out: image })
+
+  // A TIFF cannot be cleaned. It is sent only on request, and does not hold back an alarm.
+  const scans = await node.newChannel([person])
+  const scan = file('scan.txt', 'II*\0 58N 8E')
+  const refusal = { code: 1, err: expect.stringContaining('add --keep-metadata') }
+  expect(await holdfast('send', scans, '--file', paths[2], scan)).toMatchObject(refusal)
+  expect(await holdfast('send', scans, 'Leak', '--require-ack', '1h', '--file', scan)).toMatchObject({
+    ...refusal,
+    out: '1\n',
+  })
+  const answering = async (answer: string) => {
+    // script(1) gives the command a terminal.
+    const child = spawn('script', ['-qefc', `${command} send ${scans} --file ${scan}`, '/dev/null'], {
+      env: { ...process.env, XDG_CONFIG_HOME: home },
+    })
+    child.stdout.on('data', (text) => text.includes('[y/N]') && child.stdin.write(`${answer}\r`))
+    return (await once(child, 'close'))[0]
+  }
+  expect([await answering(''), await answering('y')]).toEqual([1, 0])
+  expect(await holdfast('send', scans, '--keep-metadata', '--file', paths[2])).toMatchObject({ code: 0 })
+  expect((await node.owner.api.files.list.query({ channel: scans })).files).toMatchObject([
+    { name: 'pump.jpg', size: image.length + 7 },
+    { name: 'scan.txt' },
+  ])
 
   const log = file('pump.log', '')
   truncateSync(log, 200_000_000)

@@ -151,3 +151,14 @@ test('the size limit of the node ends the upload at once', async () => {
   await expect(sending).rejects.toMatchObject({ name: 'HoldfastError', code: 'too-large' })
   expect(asked).toHaveLength(1)
 })
+
+test('regression: an upload that was begun with content of another size is not resumed', async () => {
+  const { asked, httpStack } = network(() => ({
+    status: 200,
+    headers: { 'upload-length': '900', 'upload-offset': '100' },
+  }))
+  const begun = `${first}/files/uploads/f_1`
+  const sending = upload(Buffer.alloc(800), { ...about, size: 800, urls: [first], begun, httpStack })
+  await expect(sending).rejects.toThrow('plan.pdf changed')
+  expect(asked.map(([method]) => method)).not.toContain('PATCH')
+})

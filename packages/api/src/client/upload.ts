@@ -254,10 +254,12 @@ function uploadTo(
       if (request.getMethod() !== 'HEAD') return
       const refusal = refusalIn(response)
       if (refusal !== null && isTransient(refusal.code)) throw refusal
-      const size = response.getHeader('Upload-Length')
-      if (!size || response.getHeader('Upload-Offset') !== size) return
+      const length = response.getHeader('Upload-Length')
+      // The upload was begun with other content, such as an image that another release cleaned. Resuming would splice the two.
+      if (length && size !== undefined && Number(length) !== size) throw new FileChangedError()
+      if (!length || response.getHeader('Upload-Offset') !== length) return
       silence.heard(checkMs)
-      await demandTaken(request.getURL(), size)
+      await demandTaken(request.getURL(), length)
     },
     onShouldRetry: (error) => {
       const refusal = refusalOf(error)

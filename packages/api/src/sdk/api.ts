@@ -228,6 +228,8 @@ export interface UploadOptions extends CancelOptions {
   name: string
   /** Media type, such as `image/jpeg`, by which it is shown. */
   type?: string
+  /** Uploads the original. Otherwise an image loses its metadata, and a file whose metadata cannot be removed is rejected. */
+  keepMetadata?: boolean
   /** Told of the bytes that the node has. */
   onProgress?: (sent: number, total: number) => void
 }

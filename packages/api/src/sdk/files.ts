@@ -4,6 +4,8 @@
  */
 import { backoffCeilingMs } from '../client/backoff.ts'
 import { isErrorCode, passes } from '../client/errors.ts'
+import { cleanFile } from '../client/images/clean.ts'
+import { blobSource } from '../client/images/format.ts'
 import { sleep } from '../client/sleep.ts'
 import { FileChangedError, ProxyLimitError, smallerPart } from '../client/upload-errors.ts'
 import { clientLimits } from '../contract/client-limits.ts'
@@ -36,12 +38,25 @@ interface Question {
   signal?: AbortSignal | undefined
 }
 
+async function withoutMetadata(original: Blob, name: string): Promise<Blob> {
+  const result = await cleanFile(blobSource(original)).catch((cause) => {
+    throw new FileChangedError(name, { cause })
+  })
+  if (result.kind === 'uncleanable')
+    throw new HoldfastError(
+      'bad-request',
+      `The metadata of ${name} cannot be removed, and may show where and when it was made, and by whom. To upload the file with its metadata, set keepMetadata.`,
+    )
+  return result.kind === 'cleaned' ? new Blob([result.content]) : original
+}
+
 /** @returns the file's id */
 export async function uploadFile(
   access: FileAccess,
-  content: Blob,
-  { name, type = 'application/octet-stream', onProgress, signal }: UploadOptions,
+  original: Blob,
+  { name, type = 'application/octet-stream', keepMetadata, onProgress, signal }: UploadOptions,
 ): Promise<string> {
+  const content = keepMetadata ? original : await withoutMetadata(original, name)
   const { size } = content
   const metadata = `filename ${base64(name)},filetype ${base64(type)}`
   const announcement = { 'upload-length': String(size), 'upload-metadata': metadata }

@@ -84,3 +84,18 @@ describe.each(Object.entries(clients))('%s', (_, send) => {
     },
   )
 })
+
+test('the SDK removes an image’s metadata or rejects the image, unless the metadata is to be kept', async () => {
+  const sent = async (file: string, options = {}) => {
+    const { url, parts } = await standIn()
+    await uploadFile({ fetch, node: () => url, token: () => 'hfp_x' }, new Blob([file]), {
+      ...about,
+      ...options,
+    })
+    return Buffer.concat(parts).toString()
+  }
+  const [gif, tiff] = ['GIF89a\0\0\0\0\0\0\0;', 'II*\0 58N 8E']
+  expect(await sent(`${gif} 58N 8E`)).toBe(gif)
+  await expect(sent(tiff)).rejects.toThrow('set keepMetadata')
+  expect(await sent(tiff, { keepMetadata: true })).toBe(tiff)
+})

@@ -1,6 +1,7 @@
 'use client'
 import { Trans } from '@lingui/react/macro'
 import css from './files.module.css'
+import { useCheckedFiles } from './use-checked-files.tsx'
 import { useIncomingFiles } from './use-incoming-files.ts'
 
 interface DropPlaceProps {
@@ -13,7 +14,8 @@ interface DropPlaceProps {
 
 /** Takes files that are dropped or pasted, and says so while they are held over the page. */
 export function DropPlace({ title, isThread, onFiles }: DropPlaceProps) {
-  const isOver = useIncomingFiles(onFiles, isThread)
+  const attach = useCheckedFiles(onFiles)
+  const isOver = useIncomingFiles(onFiles && attach, isThread)
   return isOver ? (
     <div className={css.drop}>
       <Trans>Drop files to send them to {title}</Trans>

@@ -7,6 +7,7 @@ import { createContext, type ReactNode, useContext } from 'react'
 import { IconButton } from '../../../components/chat/icon-button.tsx'
 import { Menu, MenuGroup, MenuItem } from '../../../components/chat/menu.tsx'
 import { useIsPhone, useIsTouch } from '../../../components/hooks/use-media.ts'
+import { useCheckedFiles } from '../../files/attachments/use-checked-files.tsx'
 import { useFilePicker } from '../../files/attachments/use-file-picker.tsx'
 import { VoiceButton } from '../voice/voice-button.tsx'
 import { EmojiButton } from './emoji-button.tsx'
@@ -28,8 +29,9 @@ export const ComposerItems = createContext<ReactNode>(null)
 export function ComposerTools(props: ComposerToolsProps) {
   const [isPhone, isTouch] = [useIsPhone(), useIsTouch()]
   const items = useContext(ComposerItems)
-  const files = useFilePicker(props.attach, { multiple: true })
-  const camera = useFilePicker(props.attach, { accept: 'image/*', capture: 'environment' })
+  const attach = useCheckedFiles(props.attach)
+  const files = useFilePicker(attach, { multiple: true })
+  const camera = useFilePicker(attach, { accept: 'image/*', capture: 'environment' })
   const label = t`Add a file or alarm`
   return (
     <>

@@ -13,10 +13,13 @@ export class BegunUpload {
   readonly address: string | undefined
   readonly #note: string
 
-  /** @param file what it is like: one that was changed since is another one */
-  constructor(path: string, { size, ino, ctimeMs }: Stats) {
+  /**
+   * @param file what it is like: one that was changed since is another one
+   * @param isCleaned whether it is sent without its metadata, and so with other bytes
+   */
+  constructor(path: string, { size, ino, ctimeMs }: Stats, isCleaned: boolean) {
     const name = createHash('sha256')
-      .update([resolve(path), size, ino, ctimeMs].join())
+      .update([resolve(path), size, ino, ctimeMs, isCleaned].join())
       .digest('hex')
     this.#note = join(dirname(profilePaths(defaultProfile).profile), 'uploads', name)
     const [pid, address] = tried(() => readFileSync(this.#note, 'utf8'))?.split(' ') ?? []

@@ -9,12 +9,13 @@ import { idSchema } from '@holdfast/api/contract/names'
 import { Command } from 'commander'
 import { matching, sequence } from '../arguments.ts'
 import { CommandError, type EndingSignal, InterruptedError, signalCodes, UsageError } from '../errors.ts'
-import { age, bytes as bytesText, note, print, printBytes, printJson, printRows } from '../output.ts'
+import { age, bytes as bytesText, print, printBytes, printJson, printRows } from '../output.ts'
 import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { findChannel } from '../resolve.ts'
 import { TransferLine } from '../transfer-line.ts'
 import { BegunUpload } from './begun-upload.ts'
-import { hasLocation, partialPath, rawPath, readableFile, uploadName } from './local-file.ts'
+import { partialPath, rawPath, readableFile, uploadName } from './local-file.ts'
+import { cleanLocalFile, metadataRefusal } from './metadata.ts'
 
 export function filesCommand(): Command {
   const byId = (name: string, summary: string) =>
@@ -52,16 +53,20 @@ const cancelMs = 3000
 /**
  * Uploads a file and shows how far it is. A signal cancels it at the node too; after any other end the next call goes on with it.
  * @param retries false: the node's first refusal ends it, also a temporary one
+ * @param keepsMetadata true: the file is sent unchanged
  * @returns its id
- * @throws CommandError when it cannot be read, FileChangedError when it shrinks, InterruptedError
+ * @throws CommandError when it cannot be read or cleaned, FileChangedError when it shrinks, InterruptedError
  */
 export async function uploadFile(
   { access }: Remote,
   path: string,
-  { retries = true, signal }: { retries?: boolean; signal?: AbortSignal } = {},
+  { retries, keepsMetadata, signal }: { retries: boolean; keepsMetadata: boolean; signal: AbortSignal },
 ): Promise<string> {
   const file = await readableFile(path)
-  const begun = new BegunUpload(path, file)
+  const result = keepsMetadata ? null : await cleanLocalFile(path)
+  if (result?.kind === 'uncleanable') throw metadataRefusal(path)
+  const cleaned = result?.kind === 'cleaned' ? Buffer.from(result.content) : null
+  const begun = new BegunUpload(path, file, cleaned !== null)
   const [{ upload }, { uploadStack }] = await Promise.all([
     import('@holdfast/api/client/upload'),
     import('@holdfast/api/client/node-files'),
@@ -71,8 +76,6 @@ export async function uploadFile(
   await using handle = await open(rawPath(path), 'r')
   // The library opens the path again for each request. This one survives a rename, and needs no encoding.
   const source = [`/proc/self/fd/${handle.fd}`].find((each) => existsSync(each)) ?? path
-  if (type.startsWith('image/') && (await hasLocation(handle, file.size)))
-    note(`${name} is sent unchanged, including its GPS location. The browser removes locations.`)
   using line = new TransferLine(name)
   const interrupted = new AbortController()
   const onSignal = (signal: EndingSignal) => {
@@ -87,15 +90,16 @@ export async function uploadFile(
     // The library cannot cut a part out of an empty file.
     // It takes only the path and the range from the stream, and reports read errors itself.
     const content =
-      file.size === 0
+      cleaned ??
+      (file.size === 0
         ? Buffer.alloc(0)
-        : createReadStream(source, { end: file.size - 1 }).on('error', () => {})
+        : createReadStream(source, { end: file.size - 1 }).on('error', () => {}))
     const id = await upload(content, {
       ...access,
       httpStack: uploadStack(access.ca),
       name,
       type,
-      size: file.size,
+      size: cleaned?.length ?? file.size,
       begun: begun.address,
       onBegun: (address) => begun.keep(address),
       onProgress: (sent, total, node) => {
@@ -104,7 +108,7 @@ export async function uploadFile(
       },
       onBreak: (reason) =>
         retries || reason === undefined ? line.broke(reason) : interrupted.abort(new CommandError(reason)),
-      signal: signal ? AbortSignal.any([signal, interrupted.signal]) : interrupted.signal,
+      signal: AbortSignal.any([signal, interrupted.signal]),
     })
     begun.forget()
     return id

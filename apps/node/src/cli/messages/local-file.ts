@@ -1,16 +1,13 @@
 /** A file that a command uploads, and the temporary file of a download. */
 import { createHash } from 'node:crypto'
 import { constants, existsSync, readdirSync, type Stats } from 'node:fs'
-import { access, type FileHandle, stat } from 'node:fs/promises'
+import { access, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import { mayTellPlace } from '@holdfast/api/client/photo-place'
 import { plainFileName } from '@holdfast/api/contract/file-name'
 import { CommandError } from '../errors.ts'
 
 /** NAME_MAX of common file systems. */
 const nameBytes = 255
-/** Exif and XMP are near the start or the end of an image. */
-const metadataBytes = 256 * 1024
 
 /**
  * The path as the file system has it. Node decodes arguments as UTF-8, so bytes of a legacy encoding arrive as U+FFFD. They are
@@ -46,15 +43,6 @@ export async function readableFile(path: string): Promise<Stats> {
     })
   if (!found.isFile()) throw new CommandError(`${path} is not a file.`)
   return found
-}
-
-/** Whether an image has GPS metadata. */
-export async function hasLocation(file: FileHandle, size: number): Promise<boolean> {
-  for (const position of new Set([0, Math.max(0, size - metadataBytes)])) {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(metadataBytes), 0, metadataBytes, position)
-    if (mayTellPlace(buffer.subarray(0, bytesRead))) return true
-  }
-  return false
 }
 
 /** The partial download of file `id` to `path`. A hash replaces a name that is too long for the suffix. */

@@ -25,6 +25,7 @@ import { channelId, demandStore, printSent } from './conversation.ts'
 import { uploadFile } from './files.ts'
 import { readableFile, uploadName } from './local-file.ts'
 import { findMessage, messageArgument, type TypedMessage } from './message-argument.ts'
+import { confirmUncleanable } from './metadata.ts'
 import { tellOfUnreachedRoles } from './role-mentions.ts'
 import { sendTextFirst, type UrgentMessage } from './send-text-first.ts'
 import { WaitingEntries } from './waiting-entries.ts'
@@ -38,6 +39,7 @@ interface SendFlags extends RemoteFlags, AckFlags {
   threadOnly?: true
   file?: string[]
   filesWait?: number
+  keepMetadata?: true
   markdown?: boolean
   timeout?: number
 }
@@ -70,6 +72,10 @@ export function sendCommand(): Command {
         ),
     )
     .option('--id <client-id>', 'idempotency key: a message sent twice with the same id is stored once')
+    .option(
+      '--keep-metadata',
+      'send the original files, with their location and other metadata; default: images are sent without it',
+    )
     .option('--markdown', 'format the text as Markdown; default: plain text')
     .option(
       '--priority <priority>',
@@ -89,7 +95,7 @@ export function sendCommand(): Command {
     )
     .addHelpText(
       'after',
-      '\nPrints the sequence number once the node has durably stored the message. If the command fails and the message may\nhave been sent, repeat it with the same --id: the message will not be stored twice.\nAn interrupted upload resumes when you send the file again.\nAn alarm or urgent message is sent without its files after --files-wait (or HOLDFAST_FILES_WAIT), and at once on an\nedge node; they then follow as a reply.\nOn an edge node whose link is down, the message is queued and the command prints a notice instead of a number.',
+      '\nPrints the sequence number once the node has durably stored the message. If the command fails and the message may\nhave been sent, repeat it with the same --id: the message will not be stored twice.\nAn interrupted upload resumes when you send the file again.\nIf the metadata of a file cannot be removed, the command asks at a terminal, and otherwise needs --keep-metadata.\nAn alarm or urgent message is sent without its files after --files-wait (or HOLDFAST_FILES_WAIT), and at once on an\nedge node; they then follow as a reply.\nOn an edge node whose link is down, the message is queued and the command prints a notice instead of a number.',
     )
     .action(send)
 }
@@ -162,9 +168,14 @@ async function send(channel: string, text: string | undefined, flags: SendFlags)
       throw new CommandError(
         `Files over ${limits.queuedFileBytes / 1024 ** 2} MB cannot be sent while the link to the core is down. Send the text alone, or try again when the link is restored.`,
       )
+    // The question is part of the upload, so that neither it nor a refusal can hold back the text of an alarm.
+    const mayAsk = process.stdin.isTTY === true && process.stderr.isTTY === true && text !== '-'
+    const originals = flags.keepMetadata ? new Set(paths) : await confirmUncleanable(paths, mayAsk)
     try {
-      for (const path of paths)
-        uploaded.push(await uploadFile(remote, path, { retries: !isOutage, signal: ended.signal }))
+      for (const path of paths) {
+        const how = { retries: !isOutage, keepsMetadata: originals.has(path), signal: ended.signal }
+        uploaded.push(await uploadFile(remote, path, how))
+      }
       return uploaded
     } catch (error) {
       if (error instanceof HoldfastError) await withdraw()

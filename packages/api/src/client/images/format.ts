@@ -28,8 +28,8 @@ const signatures: [Format, RegExp][] = [
   ['other', /^(4949(2a00|2b00|524f|5253|5500|1a00|bc0[01])|4d4d(002a|002b|4f52))/],
   // The raw formats of Fujifilm, Sigma, Minolta and Canon (CR3).
   ['other', /^(46554a4946494c4d434344|464f5662|004d524d|.{8}6674797063727820)/],
-  // JPEG XL, JPEG 2000, Photoshop, GIMP and OpenEXR.
-  ['other', /^(ff0a|0000000c(4a584c20|6a502020)|ff4fff51|38425053000|67696d7020786366|762f3101)/],
+  // JPEG XL's container, JPEG 2000, Photoshop, GIMP and OpenEXR.
+  ['other', /^(0000000c(4a584c20|6a502020)|ff4fff51|38425053000|67696d7020786366|762f3101)/],
   // A first box of type ftyp, moov, wide or mdat.
   ['mp4', /^(00.{6}(66747970|6d6f6f76|77696465)|.{8}6d646174)/],
 ]

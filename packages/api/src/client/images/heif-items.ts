@@ -38,31 +38,30 @@ export const isAlpha = (auxiliaryType: Uint8Array): boolean =>
 
 /** The visible images with their tiles and transparency, reduced to the allowed properties and references. */
 export function selectItems(meta: Box[]): { primary: Item; items: Item[] } {
-  const all = readItems(meta)
+  const byId = readItems(meta)
+  const all = [...byId.values()]
   const pitm = readFullBox(demandBox(meta, 'pitm'))
-  const primary = all.get(pitm.reader.uint(pitm.version === 0 ? 2 : 4))
+  const primary = byId.get(pitm.reader.uint(pitm.version === 0 ? 2 : 4))
   demand(primary, 'The file has no primary image.')
   const targets = (item: Item, types: string[]) =>
     item.references.filter(({ type }) => types.includes(type)).flatMap(({ to }) => to)
-  const inputs = new Set(all.values().flatMap((item) => targets(item, ['dimg'])))
+  const inputs = new Set(all.flatMap((item) => targets(item, ['dimg'])))
   const standsAlone = (item: Item) =>
     !item.isHidden &&
     !inputs.has(item) &&
     ![...metadataTypes, ...enhancedTypes].includes(item.type) &&
     targets(item, ['thmb', 'auxl', 'cdsc']).length === 0
-  const alphaPlanes = Map.groupBy(
-    all
-      .values()
-      .filter((item) => item.properties.some(({ box }) => box.type === 'auxC' && isAlpha(box.content)))
-      .flatMap((plane) => targets(plane, ['auxl']).map((image) => ({ plane, image }))),
-    ({ image }) => image,
-  )
-  const kept = new Set([primary, ...all.values().filter(standsAlone)])
+  const alphaPlanes = new Map<Item, Item>()
+  for (const plane of all)
+    if (plane.properties.some(({ box }) => box.type === 'auxC' && isAlpha(box.content)))
+      for (const image of targets(plane, ['auxl'])) if (!alphaPlanes.has(image)) alphaPlanes.set(image, plane)
+  const kept = new Set([primary, ...all.filter(standsAlone)])
   // Iterating a Set also visits the members added meanwhile.
   for (const item of kept) {
     demand([...imageTypes, ...enhancedTypes].includes(item.type), 'An image has an unknown type.')
     for (const input of targets(item, inputReferences)) kept.add(input)
-    for (const { plane } of alphaPlanes.get(item) ?? []) kept.add(plane)
+    const plane = alphaPlanes.get(item)
+    if (plane) kept.add(plane)
   }
   for (const item of kept) {
     const isNeeded = ({ box }: Item['properties'][number]) => allowedProperties.has(box.type)
@@ -75,7 +74,7 @@ export function selectItems(meta: Box[]): { primary: Item; items: Item[] } {
       .map(({ type, to }) => ({ type, to: to.filter((target) => kept.has(target)) }))
       .filter(({ type, to }) => to.length > 0 && (type === 'auxl' || inputReferences.includes(type)))
   }
-  return { primary, items: [...all.values().filter((item) => kept.has(item))] }
+  return { primary, items: all.filter((item) => kept.has(item)) }
 }
 
 function readItems(meta: Box[]): Map<number, Item> {

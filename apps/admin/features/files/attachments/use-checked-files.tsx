@@ -1,0 +1,31 @@
+'use client'
+import { lazy, useEffect, useRef } from 'react'
+import { showDialog } from '../../../components/chat/dialogs.tsx'
+import { loadCleaner, prepareFile } from '../../../lib/pictures/prepare.ts'
+
+const MetadataDialog = lazy(async () => ({ default: (await import('./metadata-dialog.tsx')).MetadataDialog }))
+
+/** The cleaner waits until the chat has loaded its own data. */
+const preloadDelayMs = 2_000
+
+/** Wraps `attach`, so that a file whose metadata cannot be removed is attached only if the user agrees. */
+export function useCheckedFiles(attach: ((files: File[]) => void) | null): (files: File[]) => void {
+  const latest = useRef(attach)
+  latest.current = attach
+  useEffect(() => {
+    // Without a service worker, the cleaner could not be loaded during an outage.
+    const timer = setTimeout(() => loadCleaner().catch(() => {}), preloadDelayMs)
+    return () => clearTimeout(timer)
+  }, [])
+  return async (files) => {
+    const uncleanable: File[] = []
+    // One at a time, because an image is read into memory.
+    for (const file of files) if ((await prepareFile(file)).kind === 'uncleanable') uncleanable.push(file)
+    const safe = files.filter((file) => !uncleanable.includes(file))
+    if (safe.length > 0) latest.current?.(safe)
+    if (uncleanable.length > 0)
+      showDialog((close) => (
+        <MetadataDialog files={uncleanable} onAttach={() => latest.current?.(uncleanable)} onClose={close} />
+      ))
+  }
+}
