@@ -91,6 +91,25 @@ test('the keyboard reaches the alarm banner from an open dialog, and returns to 
     await expect(composer).toBeFocused()
   })
 
+  await test.step('a menu follows the arrow keys and first letters, and Escape returns to its button', async () => {
+    const button = page.getByRole('button', { name: 'Alarm', exact: true })
+    await button.press('Enter')
+    const focused = page.getByRole('menu', { name: 'Alarm' }).locator(':focus')
+    await expect(focused).toHaveText(/^Important/)
+    for (const [key, item] of [
+      ['ArrowUp', /^Roll call/],
+      ['Home', /^Important/],
+      ['ArrowDown', /^Alarm/],
+      ['r', /^Roll call/],
+    ] as const) {
+      await page.keyboard.press(key)
+      await expect(focused).toHaveText(item)
+    }
+    await page.keyboard.press('Escape')
+    await expect(page.getByRole('menu')).toHaveCount(0)
+    await expect(button).toBeFocused()
+  })
+
   await test.step('choosing Alarm returns the focus to the text', async () => {
     await page.getByRole('button', { name: 'Alarm', exact: true }).press('Enter')
     await page.getByRole('menuitemradio', { name: /^Alarm/ }).press('Enter')

@@ -1,7 +1,7 @@
 import type { Page } from '@playwright/test'
 import { addPerson } from './calls.ts'
 import { expect, expectAccessible, resize, test } from './fixtures.ts'
-import { addChannel, addTalker, message, openChannel, sendAll, write } from './talk.ts'
+import { addChannel, addTalker, chooseAlarm, message, openChannel, sendAll, write } from './talk.ts'
 
 const composer = (page: Page, title: string) => page.getByRole('textbox', { name: `Message ${title}` })
 
@@ -12,6 +12,24 @@ test('the quick switcher starts a conversation, joins a channel and returns', as
   const open = await addChannel(node, { kind: 'open', members: [] })
   await openChannel(page, node, own)
   const active = page.getByRole('option', { selected: true })
+
+  await test.step('the switcher and the alarm choices work while no more code arrives', async () => {
+    const { promise: released, resolve: release } = Promise.withResolvers<void>()
+    await page.route('**/_next/static/chunks/**', (route) => released.then(() => route.continue()))
+    await page.keyboard.press('Control+k')
+    await page.keyboard.type(own.name)
+    await page.keyboard.press('Enter')
+    await expect(page.getByRole('dialog')).toHaveCount(0)
+    await chooseAlarm(page, 'Important')
+    await expect(page.getByRole('button', { name: 'Alarm: Important' })).toBeVisible()
+    await page.keyboard.press('Control+k')
+    await page.keyboard.press('ArrowUp')
+    await expect(page.getByRole('dialog').locator('[aria-current=true]')).toHaveText('Search messages')
+    release()
+    await expect(active).toHaveText('Search messages')
+    await page.keyboard.press('Escape')
+  })
+
   const go = async (text: string, row: string) => {
     await page.keyboard.press('Control+k')
     await page.keyboard.type(text)

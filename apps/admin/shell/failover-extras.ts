@@ -1,9 +1,11 @@
 /** Downloads and lazy code after a failover. Loaded only in a cluster. */
+import { loadHeadless } from '../components/headless/load.ts'
 import { interceptFileLinks } from '../features/files/attachments/failover-download.ts'
 import { loadPopups } from '../features/messaging/menus/lazy-popups.tsx'
 
 /** The service worker caches all lazy code. Alarms, uploads and menus must also work in a browser that has none. */
 const essentials = [
+  loadHeadless,
   loadPopups,
   () => import('@holdfast/api/client/upload'),
   () => import('../lib/auth/browser-proof.ts'),

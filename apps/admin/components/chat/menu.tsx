@@ -1,9 +1,14 @@
 'use client'
-import { createContext, type ReactNode, useContext } from 'react'
-import { Popup, type TriggerProps } from './popup.tsx'
+import { type ComponentProps, type ComponentType, createContext, type ReactNode, useContext } from 'react'
+import { Popup, PopupLibrary, type TriggerProps } from './popup.tsx'
 import css from './ui.module.css'
 
-const CloseMenu = createContext(() => {})
+interface OpenMenu {
+  close: () => void
+  Item: 'button' | ComponentType<ComponentProps<'button'>>
+}
+
+const OpenMenu = createContext<OpenMenu>({ close: () => {}, Item: 'button' })
 
 interface MenuProps {
   label: string
@@ -16,12 +21,16 @@ interface MenuProps {
 export function Menu({ children, ...popup }: MenuProps) {
   return (
     <Popup role="menu" {...popup}>
-      {(close) => <CloseMenu value={close}>{children}</CloseMenu>}
+      {(close) => (
+        <MenuList label={popup.label} onClose={close}>
+          {children}
+        </MenuList>
+      )}
     </Popup>
   )
 }
 
-/** A menu inside a `Popup` that has other content too. */
+/** A menu inside a `Popup`, which may have other content too. */
 export function MenuList({
   label,
   onClose,
@@ -31,10 +40,12 @@ export function MenuList({
   onClose: () => void
   children: ReactNode
 }) {
+  const headless = useContext(PopupLibrary)
+  const List = headless?.MenuList ?? 'div'
   return (
-    <div role="menu" aria-label={label}>
-      <CloseMenu value={onClose}>{children}</CloseMenu>
-    </div>
+    <List role="menu" aria-label={label}>
+      <OpenMenu value={{ close: onClose, Item: headless?.MenuItem ?? 'button' }}>{children}</OpenMenu>
+    </List>
   )
 }
 
@@ -48,14 +59,13 @@ interface MenuItemProps {
 }
 
 export function MenuItem({ icon, children, description, isChecked, onSelect }: MenuItemProps) {
-  const close = useContext(CloseMenu)
+  const { close, Item } = useContext(OpenMenu)
   const role =
     isChecked === undefined ? { role: 'menuitem' } : { role: 'menuitemradio', 'aria-checked': isChecked }
   return (
-    <button
+    <Item
       type="button"
       {...role}
-      tabIndex={-1}
       className={css.item}
       onClick={() => {
         close()
@@ -69,7 +79,7 @@ export function MenuItem({ icon, children, description, isChecked, onSelect }: M
         {children}
         {description !== undefined && <small>{description}</small>}
       </span>
-    </button>
+    </Item>
   )
 }
 

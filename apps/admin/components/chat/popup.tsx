@@ -1,16 +1,18 @@
 'use client'
 import {
+  createContext,
   type KeyboardEvent,
   type ReactNode,
   type Ref,
   useEffect,
+  useId,
   useLayoutEffect,
   useRef,
   useState,
 } from 'react'
 import { createPortal } from 'react-dom'
+import { type Headless, preloadHeadless, useHeadless } from '../headless/load.ts'
 import { useIsPhone, useIsTouch } from '../hooks/use-media.ts'
-import { placePopup } from './place-popup.ts'
 import { Sheet } from './sheet.tsx'
 import css from './ui.module.css'
 
@@ -36,6 +38,7 @@ interface PopupProps {
 export function Popup({ trigger, children, role = 'dialog', ...props }: PopupProps) {
   const [anchor, setAnchor] = useState<HTMLElement | null>(null)
   const button = useRef<HTMLButtonElement>(null)
+  useEffect(preloadHeadless, [])
   const close = () => {
     button.current?.focus({ preventScroll: true })
     setAnchor(null)
@@ -66,97 +69,76 @@ interface SurfaceProps extends Pick<PopupProps, 'label' | 'align'> {
   onLeave: () => void
 }
 
-const menuItems = (menu: HTMLElement) => [
-  ...menu.querySelectorAll<HTMLElement>('[role^="menuitem"]:not(:disabled)'),
-]
+/** How long a popup waits for the headless library before it opens without it. */
+const libraryWaitMs = 1000
 
-function Surface({ label, role, align = 'end', anchor, children, onClose, onLeave }: SurfaceProps) {
-  const surface = useRef<HTMLDivElement>(null)
+/** The library, unless the popup has opened without it. */
+export const PopupLibrary = createContext<Headless | null>(null)
+
+/** Without the library, a popup is a sheet of ordinary buttons, so that an alarm can be raised even if no more code loads. */
+function Surface(props: SurfaceProps) {
   const [isPhone, isTouch] = [useIsPhone(), useIsTouch()]
   const isSheet = isPhone || isTouch
-  const isPopover = !isSheet && 'showPopover' in anchor
-  useLayoutEffect(() => {
-    const element = surface.current
-    if (element === null) return
-    const place = () => {
-      const isRtl = getComputedStyle(anchor).direction === 'rtl'
-      const { left, top } = placePopup({
-        anchor: anchor.getBoundingClientRect(),
-        size: element.getBoundingClientRect(),
-        viewport: { width: window.innerWidth, height: window.visualViewport?.height ?? window.innerHeight },
-        alignsRight: (align === 'end') !== isRtl,
-      })
-      Object.assign(element.style, { left: `${left}px`, top: `${top}px` })
-    }
-    // Lazy content arrives later, and changes the size.
-    const update = () => {
-      if (!isSheet) place()
-      if (document.activeElement !== element && element.contains(document.activeElement)) return
-      // In a sheet, a focused field would raise the keyboard.
-      const first =
-        role === 'menu'
-          ? menuItems(element)[0]
-          : isSheet
-            ? null
-            : element.querySelector<HTMLElement>('input, button')
-      ;(first ?? element).focus({ preventScroll: true })
-    }
-    if (isPopover) element.showPopover()
-    update()
-    const observer = new ResizeObserver(update)
-    observer.observe(element)
-    observer.observe(document.documentElement)
-    return () => observer.disconnect()
-  }, [anchor, align, role, isSheet, isPopover])
+  const loaded = useHeadless()
+  // It stays plain until it closes, because a change would replace the button under the user's finger.
+  const [isPlain, setIsPlain] = useState(isSheet && !loaded)
   useEffect(() => {
-    const leave = ({ target }: Event) => {
-      const area = surface.current?.closest('[data-sheet]') ?? surface.current
-      if (target instanceof Node && !area?.contains(target) && !anchor.contains(target)) onLeave()
-    }
-    document.addEventListener('pointerdown', leave)
-    document.addEventListener('focusin', leave)
-    return () => {
-      document.removeEventListener('pointerdown', leave)
-      document.removeEventListener('focusin', leave)
-    }
-  }, [anchor, onLeave])
-
-  const onKeyDown = (event: KeyboardEvent<HTMLElement>) => {
-    if (event.key === 'Escape') {
-      event.stopPropagation()
-      onClose()
-    }
-    const items = menuItems(event.currentTarget)
-    if (items.length === 0) return
-    const at = items.indexOf(document.activeElement as HTMLElement)
-    const next = { ArrowDown: (at + 1) % items.length, ArrowUp: Math.max(at, 0) - 1, Home: 0, End: -1 }[
-      event.key
-    ]
-    if (next === undefined) return
-    event.preventDefault()
-    event.stopPropagation()
-    items.at(next)?.focus()
-  }
-  // A modal dialog listens on the body, and would close before the bubbling event reaches React.
-  const onKeyDownCapture = (event: KeyboardEvent<HTMLElement>) => {
-    if (event.key === 'Escape' && anchor.closest('[aria-modal="true"]')) onKeyDown(event)
-  }
-  const attributes = { role, 'aria-label': label, onKeyDown, onKeyDownCapture }
-  const content = (
-    <div
-      ref={surface}
-      popover={isPopover ? 'manual' : undefined}
-      tabIndex={-1}
-      className={isSheet ? css.inSheet : css.popup}
-      {...attributes}
-    >
-      {children}
-    </div>
+    if (loaded) return
+    const timer = setTimeout(setIsPlain, loaded === null ? 0 : libraryWaitMs, true)
+    return () => clearTimeout(timer)
+  }, [loaded])
+  const headless = isPlain ? null : (loaded ?? undefined)
+  if (headless === undefined) return null
+  return (
+    <PopupLibrary value={headless}>
+      <Frame {...props} Floating={isSheet ? undefined : headless?.Floating} />
+    </PopupLibrary>
   )
-  if (isPopover) return content
-  // Outside the top layer, an ancestor could clip or cover the popup.
+}
+
+function Frame({ Floating, ...props }: SurfaceProps & { Floating: Headless['Floating'] | undefined }) {
+  const { role, anchor, align = 'end', onClose, onLeave } = props
+  const id = useId()
+  const isSheet = Floating === undefined
+  useLayoutEffect(() => {
+    const element = document.getElementById(id)
+    if (element === null) return
+    // In a sheet, a focused field would raise the keyboard.
+    const first = role === 'menu' ? '[role^="menuitem"]' : isSheet ? null : 'input, button'
+    const focusFirst = () => {
+      if (document.activeElement !== element && element.contains(document.activeElement)) return
+      ;((first && element.querySelector<HTMLElement>(first)) || element).focus({ preventScroll: true })
+    }
+    focusFirst()
+    // Lazy content arrives later, and changes the size.
+    const observer = new ResizeObserver(focusFirst)
+    observer.observe(element)
+    return () => observer.disconnect()
+  }, [id, role, isSheet])
+
+  const onKeyDown = (event: KeyboardEvent) => {
+    if (event.key !== 'Escape') return
+    event.stopPropagation()
+    onClose()
+  }
+  const attributes = {
+    id,
+    // A menu has its role and name inside.
+    ...(role === 'dialog'
+      ? { role, 'aria-label': props.label }
+      : { role: 'group', 'data-focus-layer': true }),
+    tabIndex: -1,
+    onKeyDown,
+    // A modal dialog listens on the body, and would close before the bubbling event reaches React.
+    onKeyDownCapture: anchor.closest('[aria-modal="true"]') ? onKeyDown : undefined,
+    children: props.children,
+  }
+  if (Floating)
+    return <Floating {...{ anchor, align }} className={css.popup} onClose={onLeave} {...attributes} />
   return createPortal(
-    isSheet ? <Sheet onClose={onClose}>{content}</Sheet> : content,
+    <Sheet onClose={onClose} onLeave={onLeave}>
+      <div className={css.inSheet} {...attributes} />
+    </Sheet>,
     anchor.closest('dialog, [aria-modal="true"], main') ?? document.body,
   )
 }

@@ -1,14 +1,27 @@
 'use client'
 import { t } from '@lingui/core/macro'
-import { type ReactNode, useRef, useState } from 'react'
+import { type ReactNode, useEffect, useRef, useState } from 'react'
 import { useOverlay } from '../dialogs/overlays.ts'
 import css from './sheet.module.css'
 
 const dismissPx = 60
 
+interface SheetProps {
+  children: ReactNode
+  onClose: () => void
+  /** The focus went elsewhere, for example to an alarm. */
+  onLeave: () => void
+}
+
 /** A bottom sheet. The backdrop, the back gesture and a downward drag of its handle close it. */
-export function Sheet({ children, onClose }: { children: ReactNode; onClose: () => void }) {
+export function Sheet({ children, onClose, onLeave }: SheetProps) {
   useOverlay(true, onClose)
+  useEffect(() => {
+    const leave = ({ target }: Event) =>
+      target instanceof Element && !target.closest('[data-sheet]') && onLeave()
+    document.addEventListener('focusin', leave)
+    return () => document.removeEventListener('focusin', leave)
+  }, [onLeave])
   const startY = useRef(0)
   const [draggedPx, setDraggedPx] = useState(0)
   return (

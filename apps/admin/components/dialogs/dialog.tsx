@@ -16,7 +16,7 @@ const closer = `${dialog}__close .pf-v6-c-button`
  * If that control is below the fold, the body takes the focus, so that the dialog opens at its top.
  */
 function initialFocus(): HTMLElement {
-  const box = listPlace()
+  const box = [...document.querySelectorAll<HTMLElement>(dialog)].at(-1) ?? document.body
   const body = box.querySelector<HTMLElement>(`${dialog}__body`) ?? box
   const control = [field, wayBack, inside, button, closer]
     .map((selector) => box.querySelector<HTMLElement>(selector))
@@ -26,12 +26,6 @@ function initialFocus(): HTMLElement {
   body.tabIndex = 0
   return body
 }
-
-/**
- * Where a control puts the list that it opens: into the dialog in which it is, because a dialog hides everything else from
- * screen readers.
- */
-export const listPlace = () => [...document.querySelectorAll<HTMLElement>(dialog)].at(-1) ?? document.body
 
 interface DialogProps extends Omit<ModalProps, 'ref' | 'elementToFocus'> {
   /** False if the content has its own. Hiding the button is not enough: the focus trap would still stop at it, and block Tab. */

@@ -1,22 +1,19 @@
 'use client'
 
 import { t } from '@lingui/core/macro'
-import {
-  MenuFooter,
-  MenuToggle,
-  Select,
-  SelectList,
-  SelectOption,
-  TextInputGroup,
-  TextInputGroupMain,
-} from '@patternfly/react-core'
-import { type KeyboardEvent, useId, useState } from 'react'
-import { listPlace } from '../dialogs/dialog.tsx'
+import { MenuToggle, TextInputGroup, TextInputGroupMain } from '@patternfly/react-core'
+import { type KeyboardEvent, type ReactNode, useRef, useState } from 'react'
+import { isInputMethodKey } from '../chat/input-method.ts'
+import { Floating } from '../headless/floating.tsx'
+import { comboboxProps } from '../headless/option.ts'
+import { OptionList } from '../headless/option-list.tsx'
+import css from './suggest-input.module.css'
 
 export interface Suggestion {
-  value: string
+  key: string
   title: string
-  description?: string
+  description: string
+  choose: () => void
 }
 
 interface SuggestInputProps {
@@ -24,105 +21,110 @@ interface SuggestInputProps {
   placeholder?: string | undefined
   value: string
   onChange: (value: string) => void
+  /** The caller's state, so that it can search only while the list is open. */
+  isOpen: boolean
+  onOpenChange: (isOpen: boolean) => void
   suggestions: readonly Suggestion[]
+  /** Only a suggestion counts, and not the typed text. Enter chooses the first one, and never submits the form. */
+  isRestricted?: boolean
   /** Shown in the list when there are no suggestions. */
   notice: string
   /** Shown below the suggestions. */
   footer?: string | undefined
-  /** Lets the caller search only while the list is open. */
-  onOpenChange?: (isOpen: boolean) => void
+  /** Shown in the field, before and after the text. */
+  before?: ReactNode
+  after?: ReactNode
+  /** Backspace was pressed in the empty field. */
+  onBackspace?: () => void
 }
 
-/** A text input with a list of suggestions. Any text is accepted. */
-export function SuggestInput({ label, value, onChange, suggestions, ...props }: SuggestInputProps) {
-  const id = useId()
-  const [isOpen, setIsOpen] = useState(false)
-  const [active, setActive] = useState(-1)
-  const open = (next: boolean) => {
-    setIsOpen(next)
-    setActive(-1)
-    props.onOpenChange?.(next)
-  }
-  const take = (chosen: string) => {
-    onChange(chosen)
-    open(false)
-  }
+/** The console's combobox: a text input with a list of suggestions. */
+export function SuggestInput({ label, value, isOpen, isRestricted = false, ...props }: SuggestInputProps) {
+  const field = useRef<HTMLInputElement>(null)
+  const [anchor, setAnchor] = useState<HTMLElement | null>(null)
+  const [open, close] = [() => props.onOpenChange(true), () => props.onOpenChange(false)]
+  // These keys arrive only if the list has no use for them.
   const onKeyDown = (event: KeyboardEvent) => {
-    if (event.key === 'ArrowDown' || event.key === 'ArrowUp') {
+    const { key } = event
+    if (isInputMethodKey(event.nativeEvent)) return
+    if (key === 'ArrowDown' || key === 'ArrowUp') {
       event.preventDefault()
-      if (!isOpen) return open(true)
-      const last = suggestions.length - 1
-      if (event.key === 'ArrowDown') setActive(active >= last ? 0 : active + 1)
-      else setActive(active <= 0 ? last : active - 1)
-    } else if (event.key === 'Enter' && isOpen) {
+      open()
+    } else if (key === 'Enter' && isRestricted) event.preventDefault()
+    else if (key === 'Enter' && isOpen) {
       event.preventDefault()
-      take(suggestions[active]?.value ?? value)
-    } else if (event.key === 'Escape' && isOpen) {
-      event.preventDefault()
-      event.stopPropagation()
-      open(false)
-    } else if (event.key === 'Tab') {
-      open(false)
-    }
+      close()
+    } else if (key === 'Tab' && isOpen) close()
+    else if (key === 'Backspace' && value === '') props.onBackspace?.()
   }
   return (
-    <Select
-      isOpen={isOpen}
-      onOpenChange={open}
-      onSelect={(_event, chosen) => take(String(chosen))}
-      variant="typeahead"
-      maxMenuHeight="16rem"
-      isScrollable
-      popperProps={{ appendTo: listPlace, maxWidth: 'min(36rem, 90vw)', preventOverflow: true }}
-      toggle={(ref) => (
-        <MenuToggle
-          ref={ref}
-          variant="typeahead"
-          isFullWidth
-          isExpanded={isOpen}
-          aria-label={t`${label}: show suggestions`}
-          onClick={() => open(!isOpen)}
-        >
-          <TextInputGroup isPlain>
-            <TextInputGroupMain
-              value={value}
-              onChange={(_event, text) => {
-                onChange(text)
-                open(true)
-              }}
-              onClick={() => open(true)}
-              onKeyDown={onKeyDown}
-              inputProps={{ autoComplete: 'off', spellCheck: false, title: value }}
-              placeholder={props.placeholder}
-              role="combobox"
-              isExpanded={isOpen}
-              aria-controls={`${id}-list`}
-              aria-label={label}
-              aria-activedescendant={isOpen && suggestions[active] ? `${id}-${active}` : undefined}
-            />
-          </TextInputGroup>
-        </MenuToggle>
-      )}
-    >
-      <SelectList id={`${id}-list`} aria-label={label}>
-        {suggestions.map((suggestion, index) => (
-          <SelectOption
-            key={suggestion.value}
-            id={`${id}-${index}`}
-            value={suggestion.value}
-            description={suggestion.description}
-            isFocused={index === active}
+    <div ref={setAnchor}>
+      <MenuToggle
+        variant="typeahead"
+        isFullWidth
+        isExpanded={isOpen}
+        aria-label={t`${label}: show suggestions`}
+        onClick={() => {
+          props.onOpenChange(!isOpen)
+          field.current?.focus()
+        }}
+      >
+        <TextInputGroup isPlain>
+          <TextInputGroupMain
+            innerRef={field}
+            value={value}
+            onChange={(_event, text) => {
+              props.onChange(text)
+              open()
+            }}
+            inputProps={{ ...comboboxProps(isOpen), title: value, onClick: open, onKeyDown }}
+            placeholder={props.placeholder}
+            aria-label={label}
           >
-            {suggestion.title}
-          </SelectOption>
-        ))}
-        {suggestions.length === 0 && (
-          <SelectOption isDisabled value="" description={props.notice}>
-            {t`No suggestions`}
-          </SelectOption>
-        )}
-      </SelectList>
-      {props.footer && <MenuFooter className="hf-subtle">{props.footer}</MenuFooter>}
-    </Select>
+            {props.before}
+          </TextInputGroupMain>
+          {props.after}
+        </TextInputGroup>
+      </MenuToggle>
+      {isOpen && anchor !== null && (
+        <Floating
+          anchor={anchor}
+          role="group"
+          className={css.suggestions}
+          overlap={false}
+          onClose={close}
+          hideOnEscape={closeOnlyList}
+        >
+          <OptionList
+            field={field}
+            label={label}
+            text={value}
+            selectsFirst={isRestricted}
+            options={props.suggestions.map(({ key, title, description, choose }) => ({
+              key,
+              choose,
+              content: (
+                <>
+                  {title} <small>{description}</small>
+                </>
+              ),
+            }))}
+          >
+            {props.suggestions.length === 0 && (
+              <div role="option" aria-disabled aria-selected={false} tabIndex={-1}>
+                {props.notice}
+              </div>
+            )}
+          </OptionList>
+          {props.footer && <p>{props.footer}</p>}
+        </Floating>
+      )}
+    </div>
   )
+}
+
+/** The dialog around the field stays open. */
+function closeOnlyList(event: globalThis.KeyboardEvent | KeyboardEvent): boolean {
+  event.stopPropagation()
+  return !isInputMethodKey('nativeEvent' in event ? event.nativeEvent : event)
 }

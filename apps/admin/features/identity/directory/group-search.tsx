@@ -41,19 +41,27 @@ export function GroupSearch({ connection, ...input }: GroupSearchProps) {
     draft === undefined
       ? t`Complete the server and search settings first.`
       : (failure ?? (found === undefined ? t`Searching…` : t`No group has this name.`))
+  const onOpenChange = (open: boolean) => {
+    setIsOpen(open)
+    if (open) return
+    setFailure(null)
+    setClosings(closings + 1)
+  }
+  const suggestions = (found?.groups ?? []).map(({ dn, name }) => ({
+    key: dn,
+    title: name,
+    description: dn,
+    choose: () => {
+      input.onChange(dn)
+      onOpenChange(false)
+    },
+  }))
   return (
     <SuggestInput
       {...input}
+      {...{ isOpen, onOpenChange, suggestions, notice }}
       placeholder={t`Search by name`}
-      suggestions={found?.groups.map(({ dn, name }) => ({ value: dn, title: name, description: dn })) ?? []}
-      notice={notice}
       footer={found?.hasMore ? t`More groups match. Type more of the name.` : undefined}
-      onOpenChange={(open) => {
-        setIsOpen(open)
-        if (open) return
-        setFailure(null)
-        setClosings(closings + 1)
-      }}
     />
   )
 }

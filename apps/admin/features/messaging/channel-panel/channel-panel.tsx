@@ -1,7 +1,8 @@
 'use client'
+import { Tab, TabList, TabPanel, TabProvider } from '@ariakit/react/tab'
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
-import { type KeyboardEvent, useId } from 'react'
+import { useId } from 'react'
 import { SidePanel } from '../../../components/chat/side-panel.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { formatNumber } from '../../../lib/format.ts'
@@ -32,14 +33,6 @@ function selectTab(tab: string): void {
   changeQuery(address, { replace: true })
 }
 
-function moveByArrow({ key, currentTarget }: KeyboardEvent<HTMLElement>, from: number): void {
-  if (key !== 'ArrowLeft' && key !== 'ArrowRight') return
-  const step = (key === 'ArrowLeft') === (document.dir === 'rtl') ? 1 : -1
-  const next = [...currentTarget.querySelectorAll('button')].at((from + step) % tabs.length)
-  next?.focus()
-  next?.click()
-}
-
 function Details({ channel }: { channel: ChannelState }) {
   const id = useId()
   const wanted = usePageQuery().get('tab')
@@ -47,24 +40,19 @@ function Details({ channel }: { channel: ChannelState }) {
   const query = useMembers(channel.id)
   const detail = query.detail && { ...query.detail, topic: channel.topic, archived: channel.archived }
   return (
-    <>
-      <div role="tablist" className={css.tabs} onKeyDown={(event) => moveByArrow(event, tabs.indexOf(tab))}>
+    <TabProvider
+      selectedId={`${id}-${tab}`}
+      setSelectedId={(selected) => selected && selectTab(selected.replace(`${id}-`, ''))}
+      rtl={document.dir === 'rtl'}
+    >
+      <TabList className={css.tabs}>
         {tabs.map((each) => (
-          <button
-            key={each}
-            id={`${id}-${each}`}
-            type="button"
-            role="tab"
-            aria-selected={each === tab}
-            aria-controls={id}
-            tabIndex={each === tab ? 0 : -1}
-            onClick={() => selectTab(each)}
-          >
+          <Tab key={each} id={`${id}-${each}`}>
             {titles[each]} {each === 'members' && detail && <small>{formatNumber(detail.memberCount)}</small>}
-          </button>
+          </Tab>
         ))}
-      </div>
-      <div id={id} role="tabpanel" aria-labelledby={`${id}-${tab}`} className={css.content}>
+      </TabList>
+      <TabPanel tabId={`${id}-${tab}`} focusable={false} className={css.content}>
         {tab === 'files' ? (
           <FilesTab channel={channel} />
         ) : detail === undefined ? (
@@ -78,7 +66,7 @@ function Details({ channel }: { channel: ChannelState }) {
         ) : (
           <AboutTab detail={detail} />
         )}
-      </div>
-    </>
+      </TabPanel>
+    </TabProvider>
   )
 }

@@ -6,8 +6,8 @@ import { BullhornIcon } from '@patternfly/react-icons/dist/esm/icons/bullhorn-ic
 import { UserClockIcon } from '@patternfly/react-icons/dist/esm/icons/user-clock-icon'
 import { UsersIcon } from '@patternfly/react-icons/dist/esm/icons/users-icon'
 import { useQuery } from '@tanstack/react-query'
-import { type RefObject, useEffect, useId, useLayoutEffect, useMemo, useState } from 'react'
-import { isInputMethodKey } from '../../../components/chat/input-method.ts'
+import { type RefObject, useLayoutEffect, useMemo, useState } from 'react'
+import { OptionList } from '../../../components/headless/option-list.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { isPaged } from '../../../live/channels/member-pages.ts'
 import { useMembers } from '../../../live/channels/use-members.ts'
@@ -90,7 +90,6 @@ export function Completion({
   text: string
   inputRef: FieldRef
 }) {
-  const listId = useId()
   const audience = useAudience(channel, /[@＠]/.test(text))
   const caret = useCaret(inputRef, text)
   const mention = caret === null ? null : mentionAt(text, caret)
@@ -99,9 +98,9 @@ export function Completion({
   const typed = mention ?? shortcut
   const query = mention?.query
   const place = typed && `${typed.start} ${typed.query}`
-  /** The active option; null: the list was closed with Escape. It holds until the typed name changes. */
-  const [choice, setChoice] = useState<{ place: string | null; index: number | null }>({ place, index: 0 })
-  if (choice.place !== place) setChoice({ place, index: 0 })
+  /** Escape closes the list until the typed name changes. */
+  const [closedAt, setClosedAt] = useState<string | null>(null)
+  if (closedAt !== null && closedAt !== place) setClosedAt(null)
   const found = useMemo(
     () => (audience === null || query === undefined ? [] : candidatesFor(query, audience)),
     [audience, query],
@@ -112,81 +111,25 @@ export function Completion({
     text: `@${each.name}`,
     content: <Option candidate={each} />,
   }))
-  const candidates = choice.index === null ? [] : [...people, ...suggestions]
-  const active = Math.min(choice.index ?? 0, candidates.length - 1)
-  const activeId = active < 0 ? null : `${listId}-${active}`
+  const candidates = closedAt === null ? [...people, ...suggestions] : []
 
   const accept = (suggestion: Suggestion) => {
     if (inputRef.current === null || typed === null) return
     applyEdit(inputRef.current, completionEdit(text, typed, suggestion.text))
   }
 
-  // A listener on the field runs before React's handlers, so Enter does not also send.
-  useLayoutEffect(() => {
-    const field = inputRef.current
-    const candidate = candidates[active]
-    if (field === null || candidate === undefined) return
-    const move = (by: number) =>
-      setChoice({ place, index: (active + by + candidates.length) % candidates.length })
-    const actions = new Map([
-      ['ArrowDown', () => move(1)],
-      ['ArrowUp', () => move(-1)],
-      ['Enter', () => accept(candidate)],
-      ['Tab', () => accept(candidate)],
-      ['Escape', () => setChoice({ place, index: null })],
-    ])
-    const onKeyDown = (event: KeyboardEvent) => {
-      const action = actions.get(event.key)
-      if (action === undefined || event.shiftKey || isInputMethodKey(event)) return
-      event.preventDefault()
-      event.stopPropagation()
-      action()
-    }
-    field.addEventListener('keydown', onKeyDown)
-    return () => field.removeEventListener('keydown', onKeyDown)
-  })
-
-  useEffect(() => {
-    const field = inputRef.current
-    if (field === null || activeId === null) return
-    const attributes = Object.entries({
-      'aria-autocomplete': 'list',
-      'aria-haspopup': 'listbox',
-      'aria-controls': listId,
-      'aria-activedescendant': activeId,
-    })
-    for (const [name, value] of attributes) field.setAttribute(name, value)
-    document.getElementById(activeId)?.scrollIntoView({ block: 'nearest' })
-    return () => {
-      for (const [name] of attributes) field.removeAttribute(name)
-    }
-  }, [inputRef, listId, activeId])
-
   return (
     <>
       {candidates.length > 0 && (
-        <div
-          id={listId}
-          role="listbox"
-          aria-label={mention ? t`People and groups to mention` : t`Suggestions`}
+        <OptionList
+          field={inputRef}
+          label={mention ? t`People and groups to mention` : t`Suggestions`}
+          text={place ?? ''}
+          options={candidates.map((each) => ({ ...each, choose: () => accept(each) }))}
+          choosesOnTab
+          onEscape={() => setClosedAt(place)}
           className={css.options}
-          tabIndex={-1}
-        >
-          {candidates.map((candidate, index) => (
-            // biome-ignore lint/a11y/useKeyWithClickEvents: the focus stays in the field, which handles the keys
-            <div
-              key={candidate.key}
-              id={`${listId}-${index}`}
-              role="option"
-              tabIndex={-1}
-              aria-selected={index === active}
-              onMouseDown={(event) => event.preventDefault()}
-              onClick={() => accept(candidate)}
-            >
-              {candidate.content}
-            </div>
-          ))}
-        </div>
+        />
       )}
       <div aria-live="polite" className={css.warnings}>
         {candidates.length === 0 && leftover && (

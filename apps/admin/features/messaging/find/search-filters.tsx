@@ -4,12 +4,12 @@ import type { ChannelState } from '@holdfast/api/contract/frames'
 import { filterText, type QueryToken, queryTokens } from '@holdfast/api/contract/search-query'
 import { t } from '@lingui/core/macro'
 import { useMemo } from 'react'
+import type { Option } from '../../../components/headless/option.ts'
 import { useDirectory } from '../../../live/people/use-directory.ts'
 import { DestinationRow } from './destination-row.tsx'
 import { type Destination, findDestinations } from './destinations.ts'
 import find from './find.module.css'
 import css from './search.module.css'
-import type { Option } from './use-combobox.tsx'
 
 const maxCompletions = 6
 

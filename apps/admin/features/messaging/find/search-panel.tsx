@@ -9,6 +9,8 @@ import { type KeyboardEvent, useEffect, useRef, useState } from 'react'
 import { isInputMethodKey } from '../../../components/chat/input-method.ts'
 import { showMessage } from '../../../components/chat/panel-address.ts'
 import { SidePanel } from '../../../components/chat/side-panel.tsx'
+import { comboboxProps } from '../../../components/headless/option.ts'
+import { OptionList } from '../../../components/headless/option-list.tsx'
 import { useSettled } from '../../../components/hooks/use-settled.ts'
 import { failureOf } from '../../../lib/errors.ts'
 import { changeQuery, usePageQuery } from '../../../lib/navigation/page-query.ts'
@@ -18,7 +20,6 @@ import find from './find.module.css'
 import css from './search.module.css'
 import { FilterHints, typedFilter, useCompletions } from './search-filters.tsx'
 import { SearchResults } from './search-results.tsx'
-import { useCombobox } from './use-combobox.tsx'
 import { useDestinations, useGoTo } from './use-destinations.ts'
 
 const maxNameMatches = 4
@@ -70,7 +71,7 @@ export function SearchPanel({ channel }: { channel: ChannelState | undefined }) 
     input.current?.focus()
   }
   const destinations = useDestinations()
-  const { field, list } = useCombobox(t`Suggestions`, text, useCompletions(text, destinations, change))
+  const options = useCompletions(text, destinations, change)
   const { words, problem } = parseSearchQuery(query)
   return (
     <SidePanel title={t`Search`} onKeyDown={moveThroughResults}>
@@ -82,7 +83,7 @@ export function SearchPanel({ channel }: { channel: ChannelState | undefined }) 
           }}
         >
           <input
-            {...field}
+            {...comboboxProps(options.length > 0)}
             ref={input}
             dir="auto"
             enterKeyHint="search"
@@ -93,8 +94,18 @@ export function SearchPanel({ channel }: { channel: ChannelState | undefined }) 
             onChange={({ target }) => setText(target.value)}
           />
         </form>
-        {list}
-        {!list && <FilterHints text={text} channel={channel} isCompact={query !== ''} onChange={change} />}
+        {options.length > 0 ? (
+          <OptionList
+            field={input}
+            label={t`Suggestions`}
+            text={text}
+            options={options}
+            className={find.options}
+            optionClassName={find.row}
+          />
+        ) : (
+          <FilterHints text={text} channel={channel} isCompact={query !== ''} onChange={change} />
+        )}
       </search>
       {problem !== null ? (
         <p className={find.problem} role="alert">

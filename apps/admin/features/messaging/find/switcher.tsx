@@ -4,15 +4,17 @@ import { ph, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { SearchIcon } from '@patternfly/react-icons/dist/esm/icons/search-icon'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
-import { useLayoutEffect, useRef, useState } from 'react'
+import { type KeyboardEvent, useLayoutEffect, useRef, useState } from 'react'
 import { IconButton } from '../../../components/chat/icon-button.tsx'
+import { isInputMethodKey } from '../../../components/chat/input-method.ts'
 import { openPanel } from '../../../components/chat/panel-address.ts'
 import { useOverlay } from '../../../components/dialogs/overlays.ts'
+import { useHeadless } from '../../../components/headless/load.ts'
+import { comboboxProps, type Option } from '../../../components/headless/option.ts'
 import { failureOf } from '../../../lib/errors.ts'
 import { DestinationRow } from './destination-row.tsx'
 import { findDestinations } from './destinations.ts'
 import css from './find.module.css'
-import { useCombobox } from './use-combobox.tsx'
 import { useDestinations, useGoTo } from './use-destinations.ts'
 
 const maxRows = 8
@@ -26,6 +28,8 @@ interface SwitcherProps {
 /** The quick switcher. It loads with the chat, so that no key typed right after the shortcut is lost. */
 export function Switcher({ visited, onOpen, onClose }: SwitcherProps) {
   const dialog = useRef<HTMLDialogElement>(null)
+  const field = useRef<HTMLInputElement>(null)
+  const headless = useHeadless()
   const [text, setText] = useState('')
   useLayoutEffect(() => dialog.current?.showModal(), [])
   // Closing the element returns the focus. That has to precede a destination's own autofocus.
@@ -40,7 +44,7 @@ export function Switcher({ visited, onOpen, onClose }: SwitcherProps) {
   })
   const query = text.trim()
   const found = findDestinations(useDestinations(), text, visited).slice(0, maxRows)
-  const { field, list } = useCombobox(t`Results`, text, [
+  const options: Option[] = [
     ...found.map((each) => ({
       key: each.id,
       content: <DestinationRow destination={each} />,
@@ -69,7 +73,17 @@ export function Switcher({ visited, onOpen, onClose }: SwitcherProps) {
         openPanel('search', query === '' ? {} : { q: query })
       },
     },
-  ])
+  ]
+  // Until the list's code arrives, the field handles the list's keys, and the rows are ordinary buttons.
+  const [steps, setSteps] = useState(0)
+  const selected = options.at(steps % options.length)
+  const onEarlyKey = (event: KeyboardEvent) => {
+    const step = { ArrowDown: 1, ArrowUp: -1, Enter: 0 }[event.key]
+    if (step === undefined || isInputMethodKey(event.nativeEvent)) return
+    event.preventDefault()
+    if (step === 0) selected?.choose()
+    else setSteps(steps + step)
+  }
   return (
     // biome-ignore lint/a11y/useKeyWithClickEvents: a click on the backdrop; Escape closes the element by itself
     <dialog
@@ -82,13 +96,18 @@ export function Switcher({ visited, onOpen, onClose }: SwitcherProps) {
       <div className={css.switcherField}>
         <SearchIcon />
         <input
-          {...field}
+          {...comboboxProps(Boolean(headless))}
+          ref={field}
           dir="auto"
           aria-label={t`Find a channel, person or message`}
           placeholder={t`Find a channel, person or message`}
           maxLength={limits.searchLength}
           value={text}
-          onChange={({ target }) => setText(target.value)}
+          onChange={({ target }) => {
+            setText(target.value)
+            setSteps(0)
+          }}
+          onKeyDown={headless ? undefined : onEarlyKey}
         />
         <IconButton label={t`Close`} icon={<TimesIcon />} onClick={close} />
       </div>
@@ -97,7 +116,34 @@ export function Switcher({ visited, onOpen, onClose }: SwitcherProps) {
           {failureOf(error).text}
         </p>
       )}
-      {list}
+      {headless ? (
+        <headless.OptionList
+          {...{ field, text, options }}
+          label={t`Results`}
+          initial={steps === 0 ? undefined : selected?.key}
+          className={css.options}
+          optionClassName={css.row}
+        />
+      ) : (
+        <div className={css.options}>
+          {options.map((each) => (
+            // It acts on the press, because the list may replace it before the release.
+            <button
+              key={each.key}
+              type="button"
+              tabIndex={-1}
+              className={css.row}
+              aria-current={each === selected}
+              onMouseDown={(event) => {
+                event.preventDefault()
+                if (event.button === 0) each.choose()
+              }}
+            >
+              {each.content}
+            </button>
+          ))}
+        </div>
+      )}
       <p className={css.keys}>
         <Trans>↑ ↓ to select, Enter to open, Esc to close. Start with @ for people or # for channels.</Trans>
       </p>
