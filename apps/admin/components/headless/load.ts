@@ -1,5 +1,5 @@
 'use client'
-/** Ariakit is not part of the chat's first load. The components that are reach it only through this module. */
+/** Ariakit is not part of the chat's first load. Components in the first load reach it only through this module. */
 import { useEffect, useState } from 'react'
 
 async function importHeadless() {
