@@ -28,4 +28,9 @@ export const breaks: readonly Break[] = [
     pattern: /^commands edge users --json output \.status no longer has the value "needs-update"/,
     changelog: 'no longer has the status `needs-update`',
   },
+  {
+    pattern:
+      /^(routes \/trpc|limits (httpBounds (trpc\w+|subscriptionsPerSocket)|shares liveSockets)) was removed/,
+    changelog: 'The WebSocket at `/trpc` is gone',
+  },
 ]

@@ -22,4 +22,13 @@ export const breaks: Break[] = [
       ]),
     ),
   },
+  {
+    scenario: 'programs',
+    case: 'metric series',
+    changelog: 'The WebSocket at `/trpc` is gone',
+    now: {
+      '0.output.1.holdfast_budget_exceeded_total{budget=liveSockets}': '<absent>',
+      '0.output.1.holdfast_websockets{kind=trpc}': '<absent>',
+    },
+  },
 ]
