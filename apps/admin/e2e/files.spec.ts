@@ -5,7 +5,7 @@ import { crc32, deflateSync } from 'node:zlib'
 import type { Locator, Page } from '@playwright/test'
 import { asOwner } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
-import { storedChunks, storePreviousAttachment } from './message-store.ts'
+import { storedChunks, storePreviousOutbox } from './message-store.ts'
 import { addChannel, addTalker, chooseAction, message, openChannel, write } from './talk.ts'
 import { countTones, playedTones } from './tones.ts'
 import { doubleTap, drag } from './touch.ts'
@@ -187,10 +187,9 @@ test(
   },
 )
 
-test('a message waits for its files, and what is written after it does not', { tag: '@cold' }, async ({
-  contexts,
-  node,
-}) => {
+test('a message waits for its files, and so do later ones until the sender lets them pass', {
+  tag: '@cold',
+}, async ({ contexts, node }) => {
   const ana = await addTalker(contexts, node, 'Ana Keller')
   const channel = await addChannel(node, { members: [ana.id] })
   await openChannel(ana.page, node, channel)
@@ -205,8 +204,12 @@ test('a message waits for its files, and what is written after it does not', { t
   await box.press('Enter')
   await expect(ana.page.getByText('Waiting for files to upload…')).toBeVisible()
   await expect(attached(ana.page)).toContainText('pump.dat')
-  await write(ana.page, channel.name, 'This one is quicker.')
+  await box.fill('This one is quicker.')
+  await box.press('Enter')
+  await expect(ana.page.getByText('Waiting for an earlier message’s files…')).toBeVisible()
   await expectAccessible(ana.page)
+  await ana.page.getByRole('button', { name: 'Send now' }).click()
+  await expect(message(ana.page, 'This one is quicker.')).toBeVisible()
   goOn.resolve()
   await expect(message(ana.page, 'The log of the pump')).toContainText('pump.dat')
   await expect(ana.page.locator('article').last()).toContainText('The log of the pump')
@@ -248,9 +251,16 @@ test('what was attached and what waits for its files survive a reload', { tag: '
   )
   expect(received.equals(twoChunks)).toBe(true)
 
-  await test.step('an attachment that version 0.4.0 stored is sent whole', async () => {
-    await storePreviousAttachment(ana.page, { place: channel.id, name: 'before.dat', text: 'From 0.4.0' })
+  await test.step('what earlier versions left unsent is sent whole', async () => {
+    await storePreviousOutbox(ana.page, {
+      person: ana.id,
+      place: channel.id,
+      name: 'before.dat',
+      text: 'From 0.4.0',
+    })
     await ana.page.reload()
+    await expect(message(ana.page, 'Queued by 0.5.0')).toBeVisible()
+    await expect(ana.page.getByRole('textbox', { name: /^Message/ })).toHaveValue('A draft of 0.4.0')
     await expect(attached(ana.page)).toContainText('before.dat')
     await send(ana.page)
     const link = message(ana.page, 'before.dat').getByRole('link', { name: /before\.dat/ })
@@ -300,7 +310,7 @@ test('a photo goes without its place, is small in the talk and whole in the view
     buffer: Buffer.from('<b>14:02</b> Druck fällt', 'latin1'),
   }
   await attach(ana.page, [photo, notes, { name: 'noise.wav', mimeType: 'audio/wav', buffer: silence() }])
-  await expect(attached(ana.page)).toContainText('Sent without its location.')
+  await expect(attached(ana.page)).toContainText('Sent without location or other metadata.')
   await ana.page.getByRole('textbox', { name: `Message ${channel.name}` }).fill('The fault')
   await send(ana.page)
 
@@ -340,8 +350,8 @@ test('a photo goes without its place, is small in the talk and whole in the view
   await expect(viewer).toHaveCount(0)
 
   await attach(ana.page, [photo])
-  await ana.page.getByRole('button', { name: 'Keep the location' }).click()
-  await expect(attached(ana.page)).toContainText('Sent with its location.')
+  await ana.page.getByRole('button', { name: 'Send the original' }).click()
+  await expect(attached(ana.page)).toContainText('Sent with any location and other metadata.')
   await send(ana.page)
   await expect(ben.page.locator('article')).toHaveCount(2)
   const second = ben.page.locator('article').last().getByRole('button', { name: 'Show pump.jpg' })

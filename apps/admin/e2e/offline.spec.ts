@@ -185,7 +185,7 @@ test('an unsent message is sent when the store opens after the chat has started'
   })
   await openChannel(page, node, pumps)
   await queue(page, pumps, 'Pump 3 is down.')
-  await expect.poll(() => stored(page)).toMatch(/"send":.*Pump 3 is down/)
+  await expect.poll(() => stored(page)).toMatch(/"frame":.*Pump 3 is down/)
   const next = await context.newPage()
   await page.close()
   await next.addInitScript(() => {

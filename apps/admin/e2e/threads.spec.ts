@@ -1,6 +1,7 @@
 import type { Locator, Page } from '@playwright/test'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
+import { storedChunks } from './message-store.ts'
 import { runHoldfast, startNode } from './node.ts'
 import { addChannel, addTalker, chooseAction, openChannel, sendAll, write } from './talk.ts'
 
@@ -104,20 +105,22 @@ test('threads, links, forwarding and voice notes', async ({ contexts, node }) =>
     await expect(notes).toHaveCount(1)
     await microphone.press('Enter')
     await recorded()
-    await page.keyboard.press('Enter')
     const warnsOnUnload = () =>
       page.evaluate(() => !dispatchEvent(new Event('beforeunload', { cancelable: true })))
     await expect.poll(warnsOnUnload).toBe(true)
+    // Leaving ends the recording, which stays in the draft, also through a reload.
     await page.getByRole('button', { name: elsewhere.name }).click()
     await expect(bar).toBeHidden()
-    await expect.poll(warnsOnUnload).toBe(true)
+    await expect.poll(() => storedChunks(page)).toBe(1)
     await page.goBack()
-    await bar.getByRole('button', { name: 'Play voice note' }).click()
+    await page.reload()
+    const draft = page.getByRole('list', { name: 'Attached files' })
+    await draft.getByRole('button', { name: 'Play voice note' }).click()
     await expect
-      .poll(() => bar.locator('audio').evaluate((audio: HTMLAudioElement) => audio.played.length))
+      .poll(() => draft.locator('audio').evaluate((audio: HTMLAudioElement) => audio.played.length))
       .toBe(1)
     await expectAccessible(page)
-    await bar.getByRole('button', { name: 'Send' }).click()
+    await page.getByRole('button', { name: 'Send', exact: true }).click()
     await expect(notes).toHaveCount(2)
     await expect.poll(warnsOnUnload).toBe(false)
     await notes.first().click()

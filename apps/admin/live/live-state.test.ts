@@ -174,21 +174,8 @@ test('a message waits at a site that is cut off until it comes, or is refused', 
   expect(bodies(state)).toBeUndefined()
 })
 
-test('an own message counts as queued even if the queue arrives before the user is known', () => {
+test('an operation that the edge node announces twice is listed once', () => {
   const { seq: _, ...about } = entry(5, 'me')
-  const send = { id: about.id, body: 'text', priority: 'normal', reply: null, at: 0, failure: null } as const
-  const reloaded = initialState(0, new Map([[id, [send]]]))
-  const state = onPending(onPending(reloaded, { t: 'pending', ...about }), { t: 'pending', ...about })
-  expect(state.sends.get(id)).toMatchObject([{ isKept: true }])
+  const state = onPending(onPending(ready(), { t: 'pending', ...about }), { t: 'pending', ...about })
   expect(state.waiting.get(id)).toHaveLength(1)
-})
-
-test('regression: what is refused after it had waited is shown as set aside, and not as unsent besides', () => {
-  const { seq: _, ...about } = entry(5, 'me')
-  const waits = { t: 'pending', ...about } as const
-  const send = { id: waits.id, body: 'text', priority: 'normal', reply: null, at: 0, failure: null } as const
-  const sent = { ...ready(), sends: new Map([[id, [send]]]) }
-  const kept = onPending(sent, waits)
-  expect(kept.sends.get(id)).toMatchObject([{ isKept: true }])
-  expect(onPending(kept, { ...waits, refused: true }).sends.size).toBe(0)
 })

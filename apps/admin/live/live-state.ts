@@ -17,14 +17,14 @@ import {
   type MessageStore,
   withValue,
 } from './messages/message-store.ts'
-import { discard, keep, type Sends, settle } from './outbox/sends.ts'
+import type { WaitingMessage } from './outbox/operation.ts'
 
 type ReadyFrame = Extract<ServerFrame, { t: 'ready' }>
 type ReceiptsFrame = Extract<ServerFrame, { t: 'marks' }>
 type ChannelFrame = Extract<ServerFrame, { t: 'channel' }>
-/** An operation that is queued at this site. */
-export type WaitingMessage = Extract<ServerFrame, { t: 'pending' }>
 type TypingFrame = Extract<ServerFrame, { t: 'typing' }>
+
+export type { WaitingMessage }
 
 /** A typing sign counts so long after the last one; the composer sends one every third of it. */
 export const typingMs = 6_000
@@ -45,8 +45,7 @@ interface Receipt {
 export interface LiveState extends MessageStore {
   link: Link
   me: ReadyFrame['person'] | null
-  sends: Sends
-  /** Operations that are queued at this site, in order, by channel. */
+  /** Operations that are queued at this site or in the outbox, in order, by channel. */
   waiting: ReadonlyMap<string, readonly WaitingMessage[]>
   /** The mentions and queued messages that this browser has shown, and that no read receipt covers; keys of channels/counts.ts. */
   seen: ReadonlySet<string>
@@ -63,11 +62,10 @@ export interface LiveState extends MessageStore {
   quietHours: QuietHours | null
 }
 
-export const initialState = (now: number, sends: Sends = new Map()): LiveState => ({
+export const initialState = (now: number): LiveState => ({
   ...emptyStore,
   link: { state: 'connecting', since: now, reason: null },
   me: null,
-  sends,
   waiting: new Map(),
   seen: new Set(),
   pendingReceipts: new Map(),
@@ -134,16 +132,12 @@ export const onCoreLink = (state: LiveState, coreLink: CoreLinkState | null): Li
 })
 
 export function onPending(state: LiveState, entry: WaitingMessage): LiveState {
-  const { channel, id, from } = entry
-  // The queue may arrive before the user is known.
-  const isMine = state.me === null || from === state.me.id
-  // A refused message is listed with its reason among the undelivered messages.
-  const sends = isMine ? (hasEnded(entry) ? discard : keep)(state.sends, channel, id) : state.sends
-  if (hasEnded(entry)) return { ...state, sends, waiting: arrived(state.waiting, entry) }
+  const { channel } = entry
+  if (hasEnded(entry)) return { ...state, waiting: arrived(state.waiting, entry) }
   const queue = state.waiting.get(channel) ?? noneWaiting
   // A resent operation keeps its place in the queue.
-  if (queue.some((known) => isSameMessage(known, entry))) return { ...state, sends }
-  return { ...state, sends, waiting: withValue(state.waiting, channel, [...queue, entry]) }
+  if (queue.some((known) => !known.unsent && isSameMessage(known, entry))) return state
+  return { ...state, waiting: withValue(state.waiting, channel, [...queue, entry]) }
 }
 
 /** For a channel without any: always the same, so that nothing draws again for it. */
@@ -169,11 +163,6 @@ export function onEntry(state: LiveState, entry: Entry): LiveState {
   return {
     ...next,
     channels: withValue(state.channels, entry.channel, channel && withEntry(channel, entry, state.me)),
-    // Without a window the entry is shown nowhere yet: what was sent stays until a page brings it.
-    sends:
-      conversation === undefined
-        ? state.sends
-        : settle(state.sends, entry.channel, { entries: [entry], me: me ?? '' }),
     waiting: arrived(state.waiting, entry),
     typing:
       typing?.has(entry.from) === true

@@ -1,8 +1,8 @@
-import type { Client, SendOptions } from '@holdfast/api/client'
+import type { Client } from '@holdfast/api/client'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { expect, onTestFinished, test } from 'vitest'
 import { Messaging } from './messaging.ts'
-import type { Unsent } from './outbox/unsent.ts'
+import { memoryOutbox } from './outbox/outbox-fixture.ts'
 import type { Uploads } from './uploads/uploads.ts'
 
 const channel = 'c_00000000000000000001'
@@ -32,7 +32,7 @@ test('regression: a message that is stored while the newest page is read is show
     },
   }
   const messaging = new Messaging(client as unknown as Client, {
-    unsent: { sends: new Map(), setSends: () => {} } as unknown as Unsent,
+    outbox: memoryOutbox(),
     uploads: {} as Uploads,
   })
   messaging.start()
@@ -40,40 +40,6 @@ test('regression: a message that is stored while the newest page is read is show
   await messaging.loader.open(channel)
   expect(messaging.state.conversations.get(channel)?.entries).toEqual([entry])
   messaging.stop()
-})
-
-test('regression: a message whose files are being copied says what hinders it, and can be cancelled', async () => {
-  const sent = Promise.withResolvers<SendOptions>()
-  const client = {
-    on: () => () => {},
-    start: () => {},
-    close: () => {},
-    send: (_channel: string, _body: string, options: SendOptions) => {
-      sent.resolve(options)
-      return new Promise(() => {})
-    },
-  }
-  const withdrawn: string[] = []
-  const uploads = {
-    at: () => [{ id: 'f_1' }],
-    move: () => true,
-    arrived: async () => [{ id: 'f_1' }],
-    subscribe: () => () => {},
-    withdraw: (place: string) => withdrawn.push(place),
-    drop: () => {},
-  }
-  const messaging = new Messaging(client as unknown as Client, {
-    unsent: { sends: new Map(), setSends: () => {} } as unknown as Unsent,
-    uploads: uploads as unknown as Uploads,
-  })
-  messaging.start()
-  onTestFinished(() => messaging.stop())
-  messaging.send(channel, { body: 'the pump', priority: 'normal', reply: null })
-  const { id = '', signal, onDelayed } = await sent.promise
-  onDelayed?.({ code: 'no-quorum', message: 'Too few nodes.' })
-  expect(messaging.state.sends.get(channel)).toMatchObject([{ delay: 'Too few nodes.', failure: null }])
-  messaging.cancel(channel, id)
-  expect([signal?.aborted, withdrawn, messaging.state.sends.size]).toEqual([true, [id], 0])
 })
 
 test.each([
@@ -97,7 +63,7 @@ test.each([
     history: async () => ({ entries, head: 4, floor: 1 }),
   }
   const messaging = new Messaging(client as unknown as Client, {
-    unsent: { sends: new Map(), setSends: () => {} } as unknown as Unsent,
+    outbox: memoryOutbox(),
     uploads: {} as Uploads,
   })
   messaging.start()
@@ -130,7 +96,7 @@ function unreadChannel(entries: Entry[]) {
     history: async () => ({ entries, head: 500, floor: 1 }),
   }
   const messaging = new Messaging(client as unknown as Client, {
-    unsent: { sends: new Map(), setSends: () => {} } as unknown as Unsent,
+    outbox: memoryOutbox(),
     uploads: {} as Uploads,
   })
   messaging.start()
@@ -184,7 +150,7 @@ test.each([
     markDelivered: () => {},
     history: async () => ({ entries: fetched, head, floor: 1 }),
   }
-  const messaging = new Messaging(client, { unsent: { sends: new Map(), setSends: () => {} }, uploads: {} })
+  const messaging = new Messaging(client, { outbox: memoryOutbox(), uploads: {} })
   messaging.loader.storedConversation = () => ({ entries: [entry], head: 1, floor: 1 })
   messaging.start()
   onTestFinished(() => messaging.stop())

@@ -3,13 +3,9 @@
  * turns what the person does into calls of the client.
  */
 
-import { type Acknowledgement, type Client, ConnectionStoppedError } from '@holdfast/api/client'
+import type { Client } from '@holdfast/api/client'
 import { handOver } from '@holdfast/api/client/hand-over'
-import { createMessageIds } from '@holdfast/api/client/message-id'
-import type { NewOperation, OnDelayed } from '@holdfast/api/client/outbox'
-import { type PinOptions, setPinned } from '@holdfast/api/client/pin'
-import type { MessageRef } from '@holdfast/api/client/queued'
-import { isTimeCritical } from '@holdfast/api/client/text-first'
+import type { NewOperation } from '@holdfast/api/client/outbox'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import type { PreferenceChange } from '@holdfast/api/contract/preferences'
@@ -18,7 +14,6 @@ import { nodeNow } from '../lib/clock.ts'
 import { noteReadOnly } from '../lib/connection/read-only.ts'
 import { browserItems } from '../lib/storage/items.ts'
 import { messageOf } from '../lib/text/error-text.ts'
-import { renderNodeText } from '../lib/text/node-text.ts'
 import { ReadReceipts } from './channels/read-receipts.ts'
 import {
   dropConversation,
@@ -39,45 +34,34 @@ import {
   withoutStored,
 } from './live-state.ts'
 import { MessageLoader } from './messages/message-loader.ts'
-import { type Draft, type SavedDraft, sendsOf } from './outbox/draft.ts'
-import { begin, delay, discard, fail, idsWithFiles, merge, type PendingSend } from './outbox/sends.ts'
-import type { Unsent } from './outbox/unsent.ts'
-import { ReuploadWatch } from './uploads/reupload-watch.ts'
+import { type Draft, sendsOf } from './outbox/draft.ts'
+import type { Outbox } from './outbox/outbox.ts'
+import { Sender } from './outbox/sender.ts'
+import { withOutbox } from './outbox/waiting.ts'
 import type { Uploads } from './uploads/uploads.ts'
 
 const typingTickMs = 1_000
 
 interface MessagingOptions {
-  unsent: Unsent
+  outbox: Outbox
   uploads: Uploads
   isCluster?: () => boolean
 }
 
-/** What becomes of a change at a site whose line is cut. */
-interface ChangeTold {
-  /** The node keeps it until the line is back. */
-  onWait: () => void
-  /** The facility has refused it since. */
-  onRefused: (error: Error) => void
-}
-
 export class Messaging {
   readonly uploads: Uploads
-  readonly unsent: Unsent
+  readonly outbox: Outbox
   readonly reading: ReadReceipts
   readonly loader: MessageLoader
   readonly #client: Client
   readonly #isCluster: () => boolean
   readonly #store: StoreApi<LiveState>
-  readonly #nextId = createMessageIds()
-  /** What cancels a message with files, by its id. */
-  readonly #cancels = new Map<string, AbortController>()
   #endings: (() => void)[] = []
   #isStopped = false
   /** Whether the channel list comes from the browser's store. */
   #showsStored = false
 
-  constructor(client: Client, { unsent, uploads, isCluster = () => false }: MessagingOptions) {
+  constructor(client: Client, { outbox, uploads, isCluster = () => false }: MessagingOptions) {
     this.#isCluster = isCluster
     this.uploads = uploads
     this.#client = client
@@ -85,10 +69,17 @@ export class Messaging {
     const update = (change: (state: LiveState) => LiveState) => this.#update(change)
     this.loader = new MessageLoader({ client, state, update, isConnected: () => isConnected(client.state) })
     const prefer = (channel: string, change: PreferenceChange) =>
-      void client.perform({ t: 'prefer', channel, ...change }).catch(() => {})
+      outbox.add({ t: 'prefer', channel, ...change }, { isAutomatic: true })
     this.reading = new ReadReceipts({ client, state, update, prefer, storage: browserItems })
-    this.unsent = unsent
-    this.#store = createStore(() => initialState(Date.now(), unsent.sends))
+    this.outbox = outbox
+    this.#store = createStore(() => this.#withOutbox(initialState(Date.now())))
+    // The user can write before the connection starts.
+    this.#endings.push(
+      outbox.store.subscribe(({ operations, stored }, before) => {
+        if (operations !== before.operations || stored !== before.stored)
+          this.#update((state) => this.#withOutbox(state))
+      }),
+    )
   }
 
   get state(): LiveState {
@@ -111,6 +102,8 @@ export class Messaging {
     const client = this.#client
     const ticker = setInterval(() => this.#update((state) => expireTyping(state, Date.now())), typingTickMs)
     this.#endings = [
+      ...this.#endings,
+      new Sender(client, this.outbox).start(),
       () => clearInterval(ticker),
       this.reading.start(),
       this.subscribe(() => this.loader.followState()),
@@ -151,9 +144,6 @@ export class Messaging {
       }),
     ]
     client.start()
-    // What was on its way when the page was left; their ids keep the node from storing any of them twice.
-    for (const [channel, sends] of this.#state.sends)
-      for (const send of sends) if (send.failure === null) void this.#submit(channel, send)
   }
 
   /** Replaces the stored or earlier channels without waiting for the sync, so that the open conversation loads beside it. */
@@ -196,15 +186,6 @@ export class Messaging {
     this.#update((state) => onChannels(state, me, channels))
   }
 
-  /** Applies the changes that other tabs have made to the stored outbox. */
-  adopt({ added, removed }: { added: { channel: string; send: PendingSend }[]; removed: string[] }): void {
-    for (const [channel, sends] of this.#state.sends)
-      for (const { id, failure } of sends)
-        if (failure !== null && removed.includes(id)) this.#discard(channel, id)
-    this.#update((state) => (added.length === 0 ? state : { ...state, sends: merge(state.sends, added) }))
-    for (const { channel, send } of added) if (send.failure === null) void this.#submit(channel, send)
-  }
-
   forgetLost(): void {
     this.#update((state) => ({ ...state, lost: [] }))
   }
@@ -213,128 +194,53 @@ export class Messaging {
     this.#client.setPresence(state)
   }
 
-  /** Sends a draft with its attachments. Later messages do not wait for their upload. */
-  send(channel: string, { place = channel, ...draft }: Draft): void {
+  /** Queues a message with its attachments. */
+  send(channel: string, draft: Draft): void {
+    const { outbox } = this
     const sends = sendsOf(draft, {
-      files: draft.fileIds === undefined ? this.uploads.at(place) : [],
-      from: this.#state.me?.id ?? '',
-      nextId: this.#nextId,
+      channel,
+      files: (draft.files ?? []).flatMap((key) => outbox.state.attachments[key] ?? []),
+      from: outbox.person,
+      nextId: outbox.nextId,
       replicatesFiles: this.#state.link.state !== 'live' || this.#client.home !== null || this.#isCluster(),
     })
-    for (const send of sends) {
-      if (send.withFiles) this.uploads.move(place, send.id)
-      void this.#submit(channel, send)
+    const answered = this.#state.conversations.get(channel)?.entries.find(({ seq }) => seq === draft.reply)
+    for (const { frame, files } of sends) {
+      const target = 'reply' in frame && answered ? { from: answered.from, id: answered.id } : undefined
+      outbox.add(frame, { files, target })
     }
   }
 
-  /** Sends a failed message again under the same id, so that it cannot be stored twice. */
-  retry(channel: string, send: PendingSend): void {
-    void this.#submit(channel, send)
+  /** Gives up an unsent operation. A node that still copies its files refuses it once they are gone. */
+  withdraw(id: string): void {
+    this.uploads.takeBack(this.outbox.find(id)?.attachments ?? [])
+    this.outbox.withdraw(id)
   }
 
-  /** Gives up a message that is not stored. A node that still copies its files refuses it once they are gone. */
-  cancel(channel: string, id: string): void {
-    this.#cancels.get(id)?.abort()
-    this.uploads.withdraw(id)
-    this.#discard(channel, id)
-  }
-
-  #discard(channel: string, id: string): void {
-    this.#update((state) => ({ ...state, sends: discard(state.sends, channel, id) }))
-  }
-
-  /** Replaces the text of an own message. */
-  edit(channel: string, message: MessageRef, body: string, tell: ChangeTold): Promise<void> {
-    return this.#change((id) => this.#client.edit(channel, message, body, { id }), tell)
-  }
-
-  remove(channel: string, message: MessageRef, tell: ChangeTold): Promise<void> {
-    return this.#change((id) => this.#client.delete(channel, message, { id }), tell)
-  }
-
-  perform(operation: NewOperation, tell: ChangeTold): Promise<void> {
-    return this.#change((id) => this.#client.perform(operation, { id }), tell)
+  /**
+   * Sends an operation that must not wait in the outbox.
+   * @param onRefused told if the core refuses it after an edge node has queued it
+   * @returns whether an edge node has queued it
+   */
+  async perform(operation: NewOperation, onRefused: (error: Error) => void): Promise<boolean> {
+    const submit = (id: string) => this.#client.perform(operation, { id })
+    return 'pending' in (await handOver(this.#client, this.outbox.nextId(), submit, onRefused))
   }
 
   typing(channel: string): void {
     this.#client.typing(channel)
   }
 
-  pin(pin: Parameters<typeof setPinned>[1], options: PinOptions): Promise<unknown> {
-    return setPinned(this.#client, pin, options)
-  }
-
-  draft(channel: string): SavedDraft {
-    return this.unsent.draft(channel)
-  }
-
-  keepDraft(channel: string, draft: SavedDraft): void {
-    this.unsent.setDraft(channel, draft)
-  }
-
-  async #change(
-    submit: (id: string) => Promise<Acknowledgement>,
-    { onWait, onRefused }: ChangeTold,
-  ): Promise<void> {
-    const done = await handOver(this.#client, this.#nextId(), submit, onRefused)
-    if ('pending' in done) onWait()
-  }
-
-  async #submit(channel: string, send: PendingSend): Promise<void> {
-    const { id, body, priority, reply, threadOnly, format, ack, alarmKey, withFiles, fileIds = [] } = send
-    this.#update((state) => ({ ...state, sends: begin(state.sends, channel, send) }))
-    if (withFiles && priority !== 'normal') this.uploads.prioritize(id)
-    const reupload = new ReuploadWatch()
-    try {
-      const files = withFiles === true ? (await this.uploads.arrived(id)).map((file) => file.id) : fileIds
-      // Another connection has taken over what waits.
-      if (this.#endings.length === 0) return
-      const cancel = new AbortController()
-      this.#cancels.set(id, cancel)
-      if (withFiles) reupload.start(this.uploads, id, () => cancel.abort())
-      const onDelayed: OnDelayed = ({ message, text, spooled: isSpooled }) => {
-        const reason = renderNodeText(text ?? message)
-        this.#update((state) => ({ ...state, sends: delay(state.sends, channel, { id, reason, isSpooled }) }))
-      }
-      const { duplicate } = await this.#client.send(channel, body, {
-        id,
-        // An alarm without a priority would be urgent.
-        ...(ack ? { ack, priority } : priority === 'normal' ? {} : { priority }),
-        ...(reply === null ? {} : { reply }),
-        ...(format && { format }),
-        ...(threadOnly && { threadOnly }),
-        ...(alarmKey && { alarmKey }),
-        forward: send.forward,
-        ...(files.length === 0 ? {} : { files, signal: cancel.signal, onDelayed }),
-        ...(isTimeCritical(send) && { onDelayed }),
-      })
-      // The entry may come a moment after the acknowledgement, and takes the place of what is shown as pending. That of a
-      // message which the node had already was there before, and a channel that is not open shows neither.
-      if (duplicate || !this.#state.conversations.has(channel)) this.#discard(channel, id)
-    } catch (error) {
-      // The session ended, not the message: it stays queued for the next sign-in.
-      if (error instanceof ConnectionStoppedError || reupload.hasBegun) return
-      const failure = messageOf(error)
-      this.#update((state) => ({ ...state, sends: fail(state.sends, channel, { id, failure }) }))
-    } finally {
-      reupload.stop()
-      this.#cancels.delete(id)
-      if (reupload.hasBegun && this.uploads.at(id).length > 0) void this.#submit(channel, send)
-    }
-  }
-
   #update(change: (state: LiveState) => LiveState): void {
-    // What was on its way stays so, and is sent again with the next connection.
     if (this.#isStopped) return
     const next = change(this.#state)
     if (next === this.#state) return
-    const before = this.#state.sends
-    this.#store.setState(next, true)
-    if (next.sends !== before) {
-      this.unsent.setSends(next.sends)
-      const left = new Set(idsWithFiles(next.sends))
-      for (const id of idsWithFiles(before)) if (!left.has(id)) this.uploads.drop(id)
-    }
+    this.#store.setState(next.waiting === this.#state.waiting ? next : this.#withOutbox(next), true)
+  }
+
+  #withOutbox(state: LiveState): LiveState {
+    const waiting = withOutbox(state.waiting, this.outbox.state, this.outbox.person)
+    return waiting === state.waiting ? state : { ...state, waiting }
   }
 }
 

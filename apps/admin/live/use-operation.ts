@@ -16,11 +16,8 @@ export function usePerform(): (operation: Operation) => Promise<void> {
   return async (operation) => {
     // Shown like any request without a response.
     if (messaging.state.link.state !== 'live') throw new TRPCClientError('Not connected')
-    await messaging.perform(operation, {
-      onWait: () =>
-        toasts.info(t`Applied at this site`, t`Other sites follow when the link to the core is restored.`),
-      onRefused: (error) => toasts.failure(failureOf(error)),
-    })
+    if (await messaging.perform(operation, (error) => toasts.failure(failureOf(error))))
+      toasts.info(t`Applied at this site`, t`Other sites follow when the link to the core is restored.`)
   }
 }
 

@@ -1,11 +1,10 @@
 'use client'
-import { type ReactNode, useContext, useEffect, useReducer, useState } from 'react'
+import { type ReactNode, useContext, useEffect, useMemo, useReducer, useState } from 'react'
 import { useUnloadWarning } from '../components/dialogs/unsaved-changes.ts'
 import { useIsAway } from '../components/hooks/use-is-away.ts'
 import { Ringer } from '../features/alarms/ringer/ringer.ts'
 import { RingerContext } from '../features/alarms/ringer/use-ringer.ts'
 import { useApprovedKey } from '../features/devices/browser/use-browser-device.ts'
-import { announceUnsent } from '../features/identity/sign-out/announce-unsent.ts'
 import { SignOutQuestion } from '../features/identity/sign-out/sign-out-question.tsx'
 import { UrgentInbox } from '../features/messaging/urgent/urgent-inbox.ts'
 import { UrgentContext } from '../features/messaging/urgent/use-urgent.ts'
@@ -13,21 +12,20 @@ import { api, liveQueries, queryClient, trpc } from '../lib/api.ts'
 import { setAlarmSession } from '../lib/auth/alarm-session.ts'
 import { onRecovery } from '../lib/connection/reachability.ts'
 import { browserItems } from '../lib/storage/items.ts'
+import { requestPersistence } from '../lib/storage/persistence.ts'
 import { setUnthrottledTimer } from '../lib/unthrottled-timer.ts'
 import { AlarmStore } from '../live/alarms/alarm-store.ts'
-import { storeAnswers, storeOpenAlarms } from '../live/alarms/stored-alarms.ts'
+import { shareDismissals, storeOpenAlarms } from '../live/alarms/stored-alarms.ts'
 import { unstoredSources } from '../live/alarms/unstored-sources.ts'
 import { AlarmsContext } from '../live/alarms/use-alarms.ts'
-import type { LiveState } from '../live/live-state.ts'
 import { Messaging } from '../live/messaging.ts'
 import { afterSessionCheck } from '../live/offline/offline-session.ts'
-import { releaseEvicted } from '../live/offline/retention.ts'
 import { useServiceWorker } from '../live/offline/service-worker.ts'
-import { connectStore, useStored, useStoreStatus } from '../live/offline/use-offline-store.ts'
-import { hasUnsent, idsWithFiles } from '../live/outbox/sends.ts'
-import { Unsent } from '../live/outbox/unsent.ts'
+import { type History, readHistory, StoredHistory } from '../live/offline/stored-history.ts'
+import { openOutbox } from '../live/outbox/open-outbox.ts'
+import { isAtRisk } from '../live/outbox/operation.ts'
+import { useIsOutboxDurable, useOutbox } from '../live/outbox/use-outbox.ts'
 import { removeFile, sendFile } from '../live/uploads/send-file.ts'
-import { UploadShelf } from '../live/uploads/upload-shelf.ts'
 import { Uploads } from '../live/uploads/uploads.ts'
 import { MessagingContext, useLiveOr } from '../live/use-messaging.tsx'
 import { useAllowed, useSession } from '../session/use-session.ts'
@@ -75,6 +73,37 @@ export function MessagingProvider({ children }: { children: ReactNode }) {
   )
 }
 
+/** The stored history, read afresh for each connection, which `deviceKey` identifies; null while it is being read. */
+function useStored(person: string, deviceKey: unknown): { history: History | null } | null {
+  const [loaded, setLoaded] = useState<{ person: string; deviceKey: unknown; history: History | null }>()
+  useEffect(() => {
+    let isWanted = true
+    void readHistory(person).then((history) => isWanted && setLoaded({ person, deviceKey, history }))
+    return () => {
+      isWanted = false
+    }
+  }, [person, deviceKey])
+  return loaded?.person === person && loaded.deviceKey === deviceKey ? loaded : null
+}
+
+/** The outbox's uploads, which go on whether or not there is a connection for messages. */
+function useUploads(person: string): Uploads {
+  const uploads = useMemo(
+    () => new Uploads({ outbox: openOutbox(person), send: sendFile, removeFile }),
+    [person],
+  )
+  useEffect(() => {
+    const listening = new AbortController()
+    window.addEventListener('online', () => uploads.resume(), listening)
+    window.addEventListener('focus', () => uploads.takeOver(), listening)
+    const endings = [uploads.start(), onRecovery(() => uploads.retry()), () => listening.abort()]
+    return () => {
+      for (const end of endings) end()
+    }
+  }, [uploads])
+  return uploads
+}
+
 /** Made again when this browser becomes an approved device or ceases to be one. */
 function Connection({
   onChange,
@@ -87,33 +116,21 @@ function Connection({
   const key = useApprovedKey()
   const isAway = useIsAway()
   const messaging = useContext(MessagingContext)
-  const [uploads] = useState(() => new Uploads(sendFile, new UploadShelf(personId), removeFile))
-  useEffect(() => {
-    uploads.start()
-    const ending = onRecovery(() => uploads.retry())
-    const onOnline = () => uploads.resume()
-    window.addEventListener('online', onOnline)
-    return () => {
-      window.removeEventListener('online', onOnline)
-      ending()
-      uploads.stop()
-    }
-  }, [uploads])
+  const uploads = useUploads(personId)
   const [dialled, setDialled] = useState<Dialled | null>(null)
   const failover = useChatFailover(dialled, uploads)
   const stored = useStored(personId, key)
   useEffect(() => {
     if (key === undefined || stored === null) return
     const { client, nodes, end } = createPageClient({ key, failover: () => failover.current, onAdmitted })
-    const made = new Messaging(client, {
-      unsent: new Unsent(personId, stored.tabStore, stored.outbox),
-      uploads,
-      isCluster,
-    })
-    releaseEvicted()
+    const outbox = openOutbox(personId)
+    const made = new Messaging(client, { outbox, uploads, isCluster })
+    const storedHistory = new StoredHistory({ person: personId, client, messaging: made })
+    storedHistory.start(stored.history)
     const urgent = new UrgentInbox({ client, live: made, personId, storage: browserItems })
     const alarms = new AlarmStore({
       client,
+      outbox,
       list: (query) => api.alarms.list.query(query),
       unstoredSources: unstoredSources(key, setUnthrottledTimer),
     })
@@ -134,10 +151,10 @@ function Connection({
       ringer.start(),
       urgent.start(),
       alarms.start(),
-      storeAnswers({ person: personId, alarms, tabStore: stored.tabStore }),
-      announceUnsent(made, alarms),
+      alarms.answers.start(),
+      shareDismissals({ person: personId, alarms }),
       storeOpenAlarms({ person: personId, client, alarms }),
-      connectStore({ person: personId, client, messaging: made, ...stored }),
+      () => storedHistory.stop(),
       client.on('state', ({ state }) => {
         if (state === 'live' && wasDisconnected) uploads.resume()
         wasDisconnected = state === 'waiting' || (wasDisconnected && state !== 'live')
@@ -165,10 +182,11 @@ function Connection({
   const isLive = useLiveOr(false, (state) => state.link.state === 'live')
   useServiceWorker(isLive)
   useEffect(() => (isLive ? setAlarmSession(sessionId) : undefined), [isLive, sessionId])
-  const isStored = useStoreStatus() === 'on'
-  // Without a connection, waiting would not help a stored message. Attachments are kept in the tab only.
-  const isSafe = ({ link, sends }: LiveState) =>
-    isStored && link.state !== 'live' && idsWithFiles(sends).length === 0
-  useUnloadWarning(useLiveOr(false, (state) => hasUnsent(state.sends) && !isSafe(state)))
+  useEffect(() => (isLive ? requestPersistence() : undefined), [isLive])
+  const hasUnsent = useOutbox(({ operations }) => operations.some(isAtRisk))
+  const isSending = useOutbox(({ operations }) => operations.some((each) => isAtRisk(each) && !each.failure))
+  const isDurable = useIsOutboxDurable()
+  // Without a connection, waiting would not help a stored operation.
+  useUnloadWarning((hasUnsent && !isDurable) || (isSending && isLive))
   return null
 }

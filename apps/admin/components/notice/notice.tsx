@@ -92,10 +92,12 @@ interface NoticeProps {
   summary?: string
   /** `NoticeButton` and `NoticeLink` elements. */
   actions?: ReactNode
+  /** Shown below the line. */
+  details?: ReactNode
   children?: ReactNode
 }
 
-export function Notice({ kind, title, summary, actions, children }: NoticeProps) {
+export function Notice({ kind, title, summary, actions, details, children }: NoticeProps) {
   const id = useId()
   const register = useContext(Register)
   const only = useContext(Only)
@@ -115,6 +117,7 @@ export function Notice({ kind, title, summary, actions, children }: NoticeProps)
             {title && <strong className={css.title}>{title}</strong>} <span>{children}</span>
           </p>
           <div className={css.actions}>{actions}</div>
+          {details}
         </>
       )}
     </div>

@@ -3,6 +3,8 @@ import { type BrowserStore, inStore, openStore } from '@holdfast/api/client/brow
 
 const databases = {
   messages: { database: 'holdfast-messages', store: 'rows' },
+  outbox: { database: 'holdfast-outbox', store: 'rows' },
+  /** Only `live/outbox/upgrade.ts` reads it. */
   uploads: { database: 'holdfast-uploads', store: 'uploads' },
   tabKey: { database: 'holdfast-tab-key', store: 'key' },
   failover: { database: 'holdfast-failover', store: 'credential' },
@@ -38,12 +40,13 @@ export async function transact<T>(
   name: DatabaseName,
   mode: IDBTransactionMode,
   use: (rows: IDBObjectStore) => IDBRequest<T>,
+  hasFollowUps = false,
 ): Promise<T> {
   await deletions.get(name)
   const connection = connections.get(name) ?? connect(name)
   connections.set(name, connection)
   try {
-    return await inStore(await connection, mode, use)
+    return await inStore(await connection, mode, use, hasFollowUps)
   } catch (error) {
     // Clearing the site's data closes the connection.
     if (connections.get(name) === connection) connections.delete(name)

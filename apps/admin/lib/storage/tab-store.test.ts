@@ -79,14 +79,6 @@ test('a store whose key cannot be read for now is not overwritten', async () => 
   expect((await reload('ana')).read('unsent')).toBe('Pump 3 is down.')
 })
 
-test('the plain text of version 0.4.0 is read, and replaced at the first write', async () => {
-  items['holdfast-unsent'] = 'Half a sentence'
-  const store = await openTabStore('ana')
-  store.write('other', '1')
-  await saved()
-  expect((await reload('ana')).read('holdfast-unsent')).toBe('Half a sentence')
-})
-
 test('a wipe removes every item that is not listed as kept', () => {
   Object.assign(items, { 'holdfast-theme': 'dark', 'holdfast-new-feature': 'text', other: 'text' })
   tabItems.wipe()

@@ -5,7 +5,6 @@
  */
 import { decrypt, encrypt, loadKey } from './encryption.ts'
 import { type Items, tabItems } from './items.ts'
-import { plainTabItems, removePlainTabItems } from './upgrade.ts'
 
 const sealedKey = 'holdfast-tab-store'
 
@@ -23,7 +22,7 @@ class TabStore implements Items {
   #items = new Map<string, string>()
   #key: Promise<CryptoKey> | null = null
   #revision = 0
-  /** The database did not open. The ciphertext may hold unsent messages, so it is left for the next page load. */
+  /** The database did not open. The ciphertext may hold the outbox's key, so it is left for the next page load. */
   #isUnread = false
 
   constructor(person: string) {
@@ -47,7 +46,6 @@ class TabStore implements Items {
   }
 
   async #load(): Promise<void> {
-    this.#items = new Map(plainTabItems())
     // The key is ready before the first write, which a reload may follow at once.
     this.#key = loadKey()
     this.#key.catch(() => {})
@@ -67,7 +65,6 @@ class TabStore implements Items {
 
   async #save(): Promise<void> {
     const revision = ++this.#revision
-    // A connection that ends with a sign-out still reports its pending messages.
     const isWanted = () => current === this && revision === this.#revision
     if (this.#isUnread || !isWanted()) return
     this.#key ??= loadKey()
@@ -76,7 +73,7 @@ class TabStore implements Items {
     const plain = new TextEncoder().encode(JSON.stringify([...this.#items]))
     const sealed = await encrypt(key, this.person, plain)
     if (!isWanted()) return
-    if (tabItems.write(sealedKey, toText(sealed))) removePlainTabItems()
+    tabItems.write(sealedKey, toText(sealed))
   }
 }
 

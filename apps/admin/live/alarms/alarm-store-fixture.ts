@@ -1,6 +1,8 @@
 import type { Client } from '@holdfast/api/client'
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import { onTestFinished, vi } from 'vitest'
+import { memoryOutbox } from '../outbox/outbox-fixture.ts'
+import { Sender } from '../outbox/sender.ts'
 import type { Alarm, Answer } from './alarm.ts'
 import { AlarmStore } from './alarm-store.ts'
 
@@ -33,15 +35,18 @@ export function tab() {
     sent.push({ ...Promise.withResolvers<object>(), operation })
     return sent.at(-1)?.promise
   }
+  const client = { on, channels, perform, state: 'live', branch: 'first' } as unknown as Client
+  const outbox = memoryOutbox()
   const store = new AlarmStore({
-    client: { on, channels, perform, signatures: {} } as unknown as Client,
+    client,
+    outbox,
     list: (query) => {
       const request = { ...Promise.withResolvers<{ alarms: Listed[]; total: number }>(), query }
       requests.push(request)
       return request.promise
     },
   })
-  onTestFinished(store.start())
+  for (const part of [store, store.answers, new Sender(client, outbox)]) onTestFinished(part.start())
   const emit = (name: string, value?: unknown) => {
     for (const handler of handlers.get(name) ?? []) handler(value)
   }
@@ -52,6 +57,9 @@ export function tab() {
   const connect = () => emit('state', { state: 'live' })
   const waiting = () => store.state.waiting.map(({ id }) => id)
   const first = () => store.of(message(1)) as Alarm
-  const answer = (given: Answer) => store.answers.send(first(), given)
-  return { sent, first, answer, store, channels, requests, emit, respond, connect, waiting }
+  const answer = async (given: Answer) => {
+    store.answers.send(first(), given)
+    await vi.advanceTimersByTimeAsync(0)
+  }
+  return { outbox, sent, first, answer, store, channels, requests, emit, respond, connect, waiting }
 }

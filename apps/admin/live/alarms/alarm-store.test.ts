@@ -29,19 +29,20 @@ test('a failed load is repeated', async () => {
 test('an answer names the displayed revision, and a newer one asks again', async () => {
   const { store, emit, waiting, answer, sent, first } = tab()
   emit('alarm', { alarm: view(1, { revision: 'm1' }) })
-  answer('acknowledge')
+  await vi.advanceTimersByTimeAsync(0)
+  await answer('acknowledge')
   expect(store.state).toMatchObject({ waiting: [], unsent: ['acknowledge'] })
-  expect(sent[0]?.operation).toEqual({ t: 'acknowledge', channel: 'c', seq: 1, shown: 'm1' })
+  expect(sent[0]?.operation).toMatchObject({ t: 'acknowledge', channel: 'c', seq: 1, shown: 'm1' })
   emit('alarm', { alarm: view(1, { revision: 'e1' }) })
   sent[0]?.resolve({})
   await vi.advanceTimersByTimeAsync(0)
   expect(waiting()).toEqual(['m1'])
 
-  answer('acknowledge')
+  await answer('acknowledge')
   sent[1]?.reject(new HoldfastError('conflict', 'The alarm has changed.'))
   await vi.advanceTimersByTimeAsync(0)
-  expect(store.state).toMatchObject({ waiting: [first()], unsent: [], refusal: { key: 'ana m1' } })
-  answer('acknowledge')
+  expect(store.state).toMatchObject({ waiting: [first()], unsent: [], refusal: { alarm: { id: 'm1' } } })
+  await answer('acknowledge')
   sent[2]?.resolve({})
   await vi.advanceTimersByTimeAsync(0)
   expect(store.state).toMatchObject({ waiting: [], unsent: [], refusal: null })
@@ -84,7 +85,7 @@ test('a manager is told of each further request for help, except their own', () 
   const isToldOf = (helpRequests: number) => {
     emit('alarm', { alarm: view(1, { canManage: true, needsHelp: true, helpRequests }) })
     const isTold = store.state.helpNotice !== undefined
-    store.perform({ kind: 'dismiss-help', key: 'ana m1' })
+    store.dismissHelp('ana m1')
     return isTold
   }
   expect([1, 2, 2, 3, 2, 3].map(isToldOf)).toEqual([false, true, false, true, false, true])
@@ -125,13 +126,13 @@ test('an alarm leaves the banner when its channel is archived or left', () => {
 })
 
 test('an older answer from a store that opens late does not withdraw a request for help', async () => {
-  const { store, emit, answer, sent } = tab()
+  const { outbox, emit, answer, sent } = tab()
   emit('alarm', { alarm: view(1) })
-  answer('help')
+  await answer('help')
   await vi.advanceTimersByTimeAsync(0)
   sent[0]?.resolve({})
   await vi.advanceTimersByTimeAsync(0)
-  store.answers.adopt({ id: '0', alarm: message(1), answer: 'safe', shown: undefined })
+  outbox.add({ t: 'acknowledge', id: '0', channel: 'c', seq: 1, answer: 'safe' }, { target: message(1) })
   await vi.advanceTimersByTimeAsync(0)
   expect(sent.map(({ operation }) => operation)).toMatchObject([{ answer: 'help' }])
 })

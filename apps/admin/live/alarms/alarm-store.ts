@@ -14,6 +14,7 @@ import type { Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { isRewrite } from '@holdfast/api/contract/protocol'
 import { createStore } from 'zustand'
+import type { Outbox } from '../outbox/outbox.ts'
 import {
   type Alarm,
   type AlarmMessage,
@@ -23,7 +24,7 @@ import {
   isRinging,
   strictestFirst,
 } from './alarm.ts'
-import { type AnswerClient, AnswerOutbox, type UnsentAnswer } from './answer-outbox.ts'
+import { Answers, type UnsentAnswer } from './answers.ts'
 import {
   noUnstored,
   type Unstored,
@@ -47,11 +48,6 @@ const publishMs = 200
 /** A smaller change of a deadline is network latency, and must not reorder the alarms. */
 const jitterMs = 2_000
 
-export interface Refusal {
-  key: string
-  error: unknown
-}
-
 export interface AlarmsState {
   /** Newest first. */
   all: readonly Alarm[]
@@ -61,7 +57,7 @@ export interface AlarmsState {
   helpNotice: Alarm | undefined
   unsent: readonly Answer[]
   /** The latest answer that the node has refused. */
-  refusal: Refusal | null
+  refusal: UnsentAnswer | null
   /** The reports that wait in a node's spool. `all` has a view of each. */
   unstored: Unstored
   /** Counts the loads of the open alarms. Frames may have been missed before each. */
@@ -78,25 +74,23 @@ export const noAlarms: AlarmsState = {
   connects: 0,
 }
 
-/** An action of the user that applies to all tabs. */
-export type TabAction =
-  | { kind: 'dismiss-refusal' }
-  | { kind: 'dismiss-help'; key: string }
-  | { kind: 'answer'; answer: UnsentAnswer }
+/** @param key of the alarm whose notice of requests for help the user has dismissed */
+type TellOtherTabs = (key: string) => void
 
 interface AlarmStoreOptions {
-  client: AnswerClient & Pick<Client, 'channels'>
+  client: Pick<Client, 'on' | 'channels' | 'person'>
+  outbox: Outbox
   list: (query: Partial<AlarmsQuery>) => ReturnType<AlarmsApi['list']>
   unstoredSources?: UnstoredSources
 }
 
 export class AlarmStore {
-  readonly answers: AnswerOutbox
+  readonly answers: Answers
   readonly unstored = new UnstoredLists((list) => {
     this.#unstored = list
     this.#publish()
   })
-  tellOtherTabs: ((action: TabAction) => void) | undefined
+  tellOtherTabs: TellOtherTabs | undefined
   readonly published = createStore(() => noAlarms)
   readonly #o: AlarmStoreOptions
   readonly #lastRepeat = createStore(() => ({ key: '', isReminder: false }))
@@ -109,7 +103,6 @@ export class AlarmStore {
   /** The channels whose open alarms were requested; null before the first connect. */
   #loadedChannels: Set<string> | null = null
   #isRestored = false
-  #refusal: Refusal | null = null
   #unstored = noUnstored
   #publishing: ReturnType<typeof setTimeout> | undefined
   #changes = 0
@@ -120,9 +113,8 @@ export class AlarmStore {
 
   constructor(options: AlarmStoreOptions) {
     this.#o = options
-    this.answers = new AnswerOutbox(options.client, {
+    this.answers = new Answers(options.outbox, {
       queued: ({ alarm }) => {
-        if (this.#refusal?.key === alarmId(alarm)) this.#refusal = null
         // The escalation of a request for help has stood in for its notice.
         const { escalates } = this.of(alarm) ?? {}
         if (escalates?.isHelp) this.#update(escalates.id, { newHelpRequests: 0 })
@@ -130,8 +122,7 @@ export class AlarmStore {
       },
       sent: ({ alarm, shown }) =>
         this.#update(alarmId(alarm), this.of(alarm)?.revision === shown ? { mine: 'acknowledged' } : {}),
-      refused: ({ alarm }, error) => {
-        this.#refusal = { key: alarmId(alarm), error }
+      refused: ({ alarm }) => {
         this.#update(alarmId(alarm))
         this.#reloadAfter(batchMs)
       },
@@ -220,18 +211,13 @@ export class AlarmStore {
   }
 
   /** Applies an action in this tab and the others. */
-  perform(action: TabAction): void {
-    this.apply(action)
-    this.tellOtherTabs?.(action)
+  dismissHelp(key: string): void {
+    this.forgetHelp(key)
+    this.tellOtherTabs?.(key)
   }
 
-  apply(action: TabAction): void {
-    if (action.kind === 'answer') this.answers.adopt(action.answer)
-    else if (action.kind === 'dismiss-help') this.#update(action.key, { newHelpRequests: 0 })
-    else if (action.kind === 'dismiss-refusal') {
-      this.#refusal = null
-      this.#publish()
-    }
+  forgetHelp(key: string): void {
+    this.#update(key, { newHelpRequests: 0 })
   }
 
   /** The node sends no frame for an alarm that has ended long ago. */
@@ -242,7 +228,7 @@ export class AlarmStore {
   }
 
   #unsentFor(view: AlarmView): Answer | null {
-    const unsent = this.answers.unsent.get(alarmId(view))
+    const unsent = this.answers.unsentTo(view)
     return unsent !== undefined && unsent.shown === view.revision ? unsent.answer : null
   }
 
@@ -387,8 +373,8 @@ export class AlarmStore {
       all,
       waiting: strictestFirst(all.filter((alarm) => isRinging(alarm) && !isArchived(alarm))),
       helpNotice: all.find(({ newHelpRequests }) => newHelpRequests > 0),
-      unsent: Array.from(this.answers.unsent.values(), ({ answer }) => answer),
-      refusal: this.#refusal,
+      unsent: this.answers.unsent.map(({ answer }) => answer),
+      refusal: this.answers.refused ?? null,
       unstored: this.#unstored,
       connects: this.#connects,
     })

@@ -1,17 +1,14 @@
-/** Keeps open alarms and unsent answers in the browser under the rules of offline/retention.ts, and shares the user's actions between tabs. */
+/** Keeps open alarms in the browser under the rules of offline/retention.ts. */
 
 import type { Client } from '@holdfast/api/client'
 import type { AlarmView } from '@holdfast/api/contract/alarm-state'
-import { type Items, readJson } from '../../lib/storage/items.ts'
 import { isCurrentAlarm } from '../../lib/storage/upgrade.ts'
-import { readAgainMs, readRows, writeRows } from '../offline/message-store.ts'
+import { readRows, writeRows } from '../offline/message-store.ts'
 import { mayStore } from '../offline/stored-session.ts'
 import { isOpen } from './alarm.ts'
-import type { AlarmStore, AlarmsState, TabAction } from './alarm-store.ts'
-import type { UnsentAnswer } from './answer-outbox.ts'
+import type { AlarmStore, AlarmsState } from './alarm-store.ts'
 import type { Unstored } from './unstored-alarms.ts'
 
-const tabAnswersKey = 'holdfast-unsent-answers'
 const storedAlarmsMax = 500
 const storedCharactersMax = 1_000_000
 /** Changes within this time are written together. */
@@ -88,45 +85,12 @@ export function storeOpenAlarms({ person, client, alarms }: Parts): () => void {
   }
 }
 
-/**
- * @param tabStore its copy survives a reload even if policy forbids storage
- * @returns the function that ends this
- */
-export function storeAnswers({
-  person,
-  alarms,
-  tabStore,
-}: Omit<Parts, 'client'> & { tabStore: Items }): () => void {
-  const readTabAnswers = () =>
-    readJson<Record<string, UnsentAnswer[]>>(tabStore, tabAnswersKey)?.[person] ?? []
-  const writeTabAnswers = (answers: readonly UnsentAnswer[]) =>
-    tabStore.write(tabAnswersKey, JSON.stringify({ [person]: answers }))
-  const tabs = new BroadcastChannel(`holdfast-alarms ${person}`)
-  tabs.onmessage = ({ data }: MessageEvent<TabAction>) => alarms.apply(data)
-  alarms.tellOtherTabs = (action) => tabs.postMessage(action)
-  alarms.answers.storage = {
-    add(answer) {
-      writeTabAnswers([...readTabAnswers(), answer])
-      void writeRows(person, 'answer', [[answer.id, answer]])
-      alarms.tellOtherTabs?.({ kind: 'answer', answer })
-    },
-    remove(id) {
-      writeTabAnswers(readTabAnswers().filter((answer) => answer.id !== id))
-      void writeRows(person, 'answer', [[id, null]])
-    },
-  }
-  let retry: ReturnType<typeof setTimeout> | undefined
-  const adopt = async (known: readonly UnsentAnswer[]) => {
-    const stored = await readRows<UnsentAnswer>(person, 'answer')
-    if (!alarms.answers.storage) return
-    const latestFirst = [...known, ...(stored ?? [])].sort((a, b) => (a.id < b.id ? 1 : -1))
-    for (const answer of latestFirst) alarms.answers.adopt(answer)
-    if (stored === null) retry = setTimeout(adopt, readAgainMs, [])
-  }
-  void adopt(readTabAnswers())
+/** Dismisses a notice of requests for help in all tabs. Returns the function that ends this. */
+export function shareDismissals({ person, alarms }: Omit<Parts, 'client'>): () => void {
+  const tabs = new BroadcastChannel(`holdfast-dismissals ${person}`)
+  tabs.onmessage = ({ data }: MessageEvent<string>) => alarms.forgetHelp(data)
+  alarms.tellOtherTabs = (key) => tabs.postMessage(key)
   return () => {
-    clearTimeout(retry)
-    alarms.answers.storage = undefined
     alarms.tellOtherTabs = undefined
     tabs.close()
   }

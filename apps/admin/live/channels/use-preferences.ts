@@ -3,8 +3,6 @@ import type { ChannelState } from '@holdfast/api/contract/frames'
 import type { PreferenceChange } from '@holdfast/api/contract/preferences'
 import { useCallback, useEffect, useRef } from 'react'
 import { useShallow } from 'zustand/react/shallow'
-import { useToasts } from '../../components/notice/toasts.tsx'
-import { failureOf } from '../../lib/errors.ts'
 import { useIsWatched, useLive, useMessaging } from '../use-messaging.tsx'
 import { unreadOf } from './counts.ts'
 import { type ChannelFlags, flagsOf, preferencesOf } from './preferences.ts'
@@ -26,14 +24,10 @@ export function useChannelFlags(): (channel: ChannelState) => ChannelFlags & { u
   )
 }
 
-/** Changes the user's preferences for a channel, and shows a refusal as a toast. */
+/** Changes the user's preferences for a channel. */
 export function useSetPreferences(): (channel: string, change: PreferenceChange) => void {
-  const messaging = useMessaging()
-  const toasts = useToasts()
-  return (channel, change) => {
-    const onRefused = (error: Error) => toasts.failure(failureOf(error))
-    messaging.perform({ t: 'prefer', channel, ...change }, { onWait: () => {}, onRefused }).catch(onRefused)
-  }
+  const { outbox } = useMessaging()
+  return (channel, change) => outbox.add({ t: 'prefer', channel, ...change })
 }
 
 /**
@@ -52,9 +46,6 @@ export function useUnreadMark(channel: string, drawLine: (after: number) => void
     if (!isWatched || mark === undefined || mark !== toClear.current) return
     toClear.current = undefined
     // If this fails, the mark stays until the next opening.
-    const ignore = () => {}
-    messaging
-      .perform({ t: 'prefer', channel, unreadFrom: 0 }, { onWait: ignore, onRefused: ignore })
-      .catch(ignore)
+    messaging.outbox.add({ t: 'prefer', channel, unreadFrom: 0 }, { isAutomatic: true })
   }, [messaging, channel, mark, isWatched])
 }

@@ -1,29 +1,25 @@
-/** The IndexedDB database of recent messages, drafts and unsent messages. Keys are `[person, kind, id]`. */
+/** The IndexedDB database of recent messages, open alarms and the outbox's key. Keys are `[person, kind, id]`. */
+import { createStore, type StoreApi, useStore } from 'zustand'
 import { transact } from '../../lib/storage/databases.ts'
 import { mayStore } from './stored-session.ts'
 
-export type Kind = 'history' | 'send' | 'draft' | 'alarms' | 'answer'
+/** Only `outbox/upgrade.ts` reads the last 3. */
+export type Kind = 'history' | 'alarms' | 'secret' | 'send' | 'draft' | 'answer'
 /** `off`: policy forbids storage, or nobody is signed in. `failed`: the browser's storage is full or unavailable. */
 export type StoreStatus = 'on' | 'off' | 'failed'
 
-/** The store of a device that has just started may open late, with unsent messages in it. */
-export const readAgainMs = 2_000
+type Part = Kind | 'session' | 'outbox'
 
-const failures = new Set<Kind | 'session'>()
+const failures = new Set<Part>()
 let isEnabled = false
-const listeners = new Set<() => void>()
 
-export const storeStatus = (): StoreStatus => (failures.size > 0 ? 'failed' : isEnabled ? 'on' : 'off')
+export const storeStatus: StoreApi<StoreStatus> = createStore<StoreStatus>(() => 'off')
 
-export function subscribeStoreStatus(listener: () => void): () => void {
-  listeners.add(listener)
-  return () => listeners.delete(listener)
-}
+export const useStoreStatus = (): StoreStatus => useStore(storeStatus)
 
 function changeStatus(change: () => void): void {
-  const before = storeStatus()
   change()
-  if (storeStatus() !== before) for (const listener of listeners) listener()
+  storeStatus.setState(failures.size > 0 ? 'failed' : isEnabled ? 'on' : 'off')
 }
 
 export function setStoreEnabled(enabled: boolean): void {
@@ -33,7 +29,7 @@ export function setStoreEnabled(enabled: boolean): void {
   })
 }
 
-export function noteWrite(kind: Kind | 'session', isStored: boolean): void {
+export function noteWrite(kind: Part, isStored: boolean): void {
   changeStatus(() => (isStored ? failures.delete(kind) : failures.add(kind)))
 }
 
@@ -47,7 +43,7 @@ export function readRows<Row>(person: string, kind: Kind): Promise<Row[] | null>
 }
 
 /**
- * Writes rows by id in one transaction; null deletes a row. The history is given up if that makes room for unsent text.
+ * Writes rows by id in one transaction; null deletes a row. The history is given up if that makes room for another kind.
  * @returns whether the rows are stored
  */
 export async function writeRows(

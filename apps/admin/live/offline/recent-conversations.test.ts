@@ -1,7 +1,6 @@
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { expect, test } from 'vitest'
 import { receive } from '../channels/conversation.ts'
-import { merge, type PendingSend } from '../outbox/sends.ts'
 import { chooseConversations, storedCharactersMax, trim } from './recent-conversations.ts'
 
 const text = (seq: number, body = `text ${seq}`): Entry => ({
@@ -43,11 +42,4 @@ test('the conversations opened last and those with the newest messages are store
   expect(chooseConversations(channels, ['left', ...ids(range(15))])).toEqual(
     ids([...range(10), ...range(10).map((n) => 50 - n)]),
   )
-})
-
-test('messages of other tabs are merged once, in the order of writing', () => {
-  const send = (id: string) => ({ id, failure: null }) as PendingSend
-  const added = ['B', 'A'].map((id) => ({ channel: 'c', send: send(id) }))
-  const merged = merge(new Map([['c', [send('A'), send('C')]]]), added)
-  expect(merged.get('c')?.map(({ id }) => id)).toEqual(['A', 'B', 'C'])
 })

@@ -1,12 +1,12 @@
 /**
  * When stored messages are kept and when they are deleted.
  *
- * | Event | History, open alarms and alarm templates | Stored drafts, unsent messages and answers | The tab's own copies of those |
- * |---|---|---|---|
- * | sign-out, another person's sign-in | deleted | deleted | deleted |
- * | revocation, suspension, a role that does not chat | deleted | deleted | kept for the same person |
- * | the session expires, also by a restore or a shorter lifetime | deleted | kept for the same person | kept for the same person |
- * | policy forbids storage | deleted | moved into the tab | kept |
+ * | Event | History, open alarms and alarm templates | The outbox |
+ * |---|---|---|
+ * | sign-out, another person's sign-in | deleted | deleted |
+ * | revocation, suspension, a role that does not chat | deleted | ends with the open tabs |
+ * | the session expires, also by a restore or a shorter lifetime | deleted | kept for the same person |
+ * | policy forbids storage | deleted | ends with the open tabs |
  */
 
 import type { Caller } from '@holdfast/api/contract/calls'
@@ -18,20 +18,16 @@ import { browserItems } from '../../lib/storage/items.ts'
 import { wipePictures } from '../../lib/storage/picture-cache.ts'
 import { unrecordedOwner } from '../../lib/storage/upgrade.ts'
 import { setStorageOwner, storageOwner, wipeStorage } from '../../lib/storage/wipe.ts'
+import { closeOutbox, openOutbox } from '../outbox/open-outbox.ts'
 import { noteWrite, removeHistory, setStoreEnabled } from './message-store.ts'
-import { type OutboxContents, readOutbox } from './stored-outbox.ts'
 import { mayStore, type StoredSession, sessionKey, storedSession } from './stored-session.ts'
 
 export type Me = Caller & { storeUntil: number | null; signedInAt: number | null }
-
-/** The outbox as it was when policy forbade storage, until the tab has taken it over. */
-let evicted: { person: string; contents: Promise<OutboxContents> } | null = null
 
 const save = (session: StoredSession) => browserItems.write(sessionKey, JSON.stringify(session))
 
 function stopStoring(): void {
   browserItems.write(sessionKey, null)
-  evicted = null
   setStoreEnabled(false)
 }
 
@@ -43,6 +39,7 @@ export function removeStoredMessages(): void {
 
 export function removeEverything(): Promise<void> {
   stopStoring()
+  closeOutbox()
   return wipeStorage()
 }
 
@@ -64,10 +61,8 @@ export function onSessionConfirmed(me: Me): void {
   const stored = storedSession()
   if (me.deviceMissing || !allowed('frame.sync', me.accountRole ?? me.role)) removeStoredMessages()
   else if (storeUntil === null) {
-    if (stored === null) return
-    const contents = readOutbox(person)
-    removeStoredMessages()
-    evicted = { person, contents }
+    // The tab takes the outbox's key first.
+    if (stored !== null) void openOutbox(person).loaded.then(removeStoredMessages)
   } else if (me.mustChange || me.factorDue?.isOver) {
     if (stored !== null) expire(stored)
   } else {
@@ -100,14 +95,4 @@ export function expireIfDue(): boolean {
   if (stored === null || stored.me === null || Date.now() < stored.until) return false
   expire(stored)
   return true
-}
-
-export async function loadOutbox(person: string): Promise<OutboxContents> {
-  if (evicted?.person === person) return evicted.contents
-  return mayStore(person) ? readOutbox(person) : { sends: [], drafts: [] }
-}
-
-/** The tab has taken over the result of `loadOutbox`. */
-export function releaseEvicted(): void {
-  evicted = null
 }

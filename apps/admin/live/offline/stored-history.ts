@@ -15,7 +15,7 @@ import { type Conversation, isOutdated, reachesHead, receive } from '../channels
 import type { LiveState } from '../live-state.ts'
 import type { Messaging } from '../messaging.ts'
 import { people } from '../people/people.ts'
-import { readRows, subscribeStoreStatus, writeRows } from './message-store.ts'
+import { readRows, storeStatus, writeRows } from './message-store.ts'
 import {
   chooseConversations,
   storedConversationsMax,
@@ -124,7 +124,7 @@ export class StoredHistory {
       () => clearTimeout(showing),
       () => document.removeEventListener('visibilitychange', onHidden),
       messaging.subscribe(onChange),
-      subscribeStoreStatus(() => this.#schedule()),
+      storeStatus.subscribe(() => this.#schedule()),
       people.known.subscribe(() => this.#schedule()),
       queryClient.getQueryCache().subscribe(({ type }) => {
         if (type !== 'updated') return

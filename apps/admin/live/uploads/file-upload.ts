@@ -1,33 +1,38 @@
 import type { HoldfastError } from '@holdfast/api/contract/errors'
-import type { FileView } from '@holdfast/api/contract/files'
 
-/** A file on its way to the node. */
-export interface FileUpload {
-  /** Of this browser; the node's id comes when the file is there. */
-  key: number
+/** A file of a draft or an unsent message, as all tabs know it. */
+export interface Attachment {
+  /** Of this browser; it grows with time. */
+  key: string
   name: string
   /** Media type. */
   type: string
   /** Bytes. */
   size: number
-  /** Bytes. */
-  sent: number
-  /** Bytes per second; null while it is not known. */
-  rate: number | null
   isPaused: boolean
-  /** Why the node does not take it for now, in words; it is tried again by itself. */
-  delay: string | null
-  /** Why it stopped, in words. */
+  /** Why the node has refused it, in words. */
   failure: string | null
-  /** What becomes of the place where a photo was taken; null: it has none. */
-  photoPlace: 'removed' | 'kept' | null
+  /** What becomes of an image's metadata, such as its location; null: it has none. */
+  metadata: 'removed' | 'kept' | null
   /** What the node has begun to take; null: nothing. */
   begun: Begun | null
   /** The file's id at the node, once all of it is there. */
   id: string | null
+}
+
+/** What the uploading tab knows in addition. */
+export interface Progress {
+  /** Bytes. */
+  sent: number
+  /** Bytes per second; null while it is not known. */
+  rate: number | null
+  /** Why the node does not take it for now, in words; it is tried again by itself. */
+  delay: string | null
   /** Address of a picture for this page; null for other files. */
   picture: string | null
 }
+
+export const noProgress: Progress = { sent: 0, rate: null, delay: null, picture: null }
 
 export interface Begun {
   /** Address of the upload. */
@@ -55,9 +60,3 @@ export interface SendOptions {
 
 /** @returns the file's id @throws whatever the person is to read beside the file */
 export type SendFile = (content: Blob, options: SendOptions) => Promise<string>
-
-/** As the message will show it; null: it is not there yet. */
-export function viewOf({ id, name, size, type, begun }: FileUpload): FileView | null {
-  if (id === null) return null
-  return { id, name, size, type, ...(begun?.preview !== undefined && { preview: begun.preview }) }
-}

@@ -1,6 +1,6 @@
 import { t } from '@lingui/core/macro'
 import { formatBytes, formatDuration } from '../../lib/format.ts'
-import type { FileUpload } from './file-upload.ts'
+import type { Attachment, Progress } from './file-upload.ts'
 
 /** How far an upload is: 3.1 MB of 12 MB · 1.4 MB/s · 6 s left. */
 export function uploadText({
@@ -8,7 +8,7 @@ export function uploadText({
   sent,
   rate,
   id,
-}: Pick<FileUpload, 'size' | 'sent' | 'rate' | 'id'>): string {
+}: Pick<Attachment & Progress, 'size' | 'sent' | 'rate' | 'id'>): string {
   if (id !== null) return formatBytes(size)
   const total = formatBytes(size)
   const done = sent === 0 ? total : t`${{ sent: formatBytes(sent) }} of ${total}`

@@ -1,29 +1,18 @@
 import { setTimeout } from 'node:timers/promises'
+import { UnreachableError } from '@holdfast/api/client/errors'
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { memoryOutbox } from '../outbox/outbox-fixture.ts'
 import type { SendFile, SendOptions } from './file-upload.ts'
-import type { KeptUpload } from './upload-shelf.ts'
 import { Uploads } from './uploads.ts'
 
-const file = (name: string) => new File(['content'], name, { type: 'text/plain' })
-
-function memoryShelf() {
-  const facts = new Map<number, KeptUpload>()
-  const contents = new Map<number, Blob>()
-  return {
-    open() {},
-    close() {},
-    load: async () => [...facts.values()],
-    content: async ({ key }: { key: number }) => contents.get(key) ?? null,
-    keep: (upload: KeptUpload, content?: Blob) => {
-      facts.set(upload.key, upload)
-      if (content !== undefined) contents.set(upload.key, content)
-    },
-    drop: (key: number) => facts.delete(key) && contents.delete(key),
-  }
+/** Node grants Web Locks in later tasks. */
+async function settled() {
+  for (let turn = 0; turn < 4; turn += 1) await setTimeout()
 }
 
-/** A page whose node answers when it is told to; `tried` has what it was asked for, and `ended` what was stopped and why. */
-async function page(shelf = memoryShelf()) {
+/** A tab whose node answers when it is told to; `tried` has what it was asked for, and `ended` what was stopped and why. */
+async function page(outbox = memoryOutbox()) {
   const tried: (SendOptions & PromiseWithResolvers<string>)[] = []
   const ended: [string, unknown][] = []
   const send: SendFile = (_content, options) => {
@@ -32,183 +21,148 @@ async function page(shelf = memoryShelf()) {
     tried.push({ ...options, ...answer })
     onFound({ hasPlace: name === 'photo', picture: null })
     onBegun({ address: `/files/uploads/${name}` })
-    signal.addEventListener('abort', () => {
+    const onAbort = () => {
       ended.push([name, signal.reason === 'paused' ? 'paused' : 'given up'])
       answer.reject(signal.reason)
-    })
-    return answer.promise
+    }
+    signal.addEventListener('abort', onAbort)
+    return answer.promise.finally(() => signal.removeEventListener('abort', onAbort))
   }
   const newest = (name: string) => tried.findLast((each) => each.name === name)
-  const finish = async (name: string) => {
-    newest(name)?.resolve(`f_${name}`)
-    await setTimeout()
-  }
-  const refuse = async (name: string, why: string) => {
-    newest(name)?.reject(new Error(why))
-    await setTimeout()
-  }
+  const finish = (name: string) => settled(newest(name)?.resolve(`f_${name}`))
+  const fail = (name: string, cause: Error) =>
+    settled(newest(name)?.reject(new Error(cause.message, { cause })))
   const removed: string[] = []
-  const uploads = new Uploads(send, shelf, (id) => removed.push(id))
-  const attach = async (place: string, ...names: string[]) => {
-    uploads.add(place, names.map(file))
-    await setTimeout()
+  const uploads = new Uploads({ outbox, send, removeFile: (id) => removed.push(id) })
+  const filesOf = (names: string[]) => names.map((name) => new File(['content'], name))
+  const attach = (...names: string[]) => settled(outbox.attachToDraft('channel', filesOf(names)))
+  const queue = (fields: object, ...names: string[]) => {
+    const files = filesOf(names).map((each) => outbox.attach(each))
+    return settled(outbox.add({ t: 'send', channel: 'c', body: 'text', ...fields }, { files }))
   }
-  uploads.start()
-  await setTimeout()
-  return { uploads, shelf, tried, ended, removed, attach, finish, refuse }
+  const stop = uploads.start()
+  onTestFinished(stop)
+  await settled()
+  const files = () => Object.values(outbox.state.attachments)
+  const names = () => tried.map(({ name }) => name)
+  const progress = () => uploads.progress.getState()[files()[0].key]
+  return {
+    ...{ outbox, uploads, stop, tried, ended, removed },
+    attach,
+    queue,
+    finish,
+    fail,
+    files,
+    names,
+    progress,
+  }
 }
 
+const refusal = new HoldfastError('too-large', 'The file is too large.')
+
 test('a few files are uploaded at a time, and the next one when there is room', async () => {
-  const { uploads, tried, attach, finish } = await page()
-  await attach('channel', 'a', 'b', 'c', 'd', 'e')
-  expect(tried.map(({ name }) => name)).toEqual(['a', 'b', 'c'])
+  const { names, files, attach, finish } = await page()
+  await attach('a', 'b', 'c', 'd')
+  expect(names()).toEqual(['a', 'b'])
   await finish('b')
-  expect(tried.map(({ name }) => name)).toEqual(['a', 'b', 'c', 'd'])
-  expect(uploads.at('channel').map(({ id }) => id)).toEqual([null, 'f_b', null, null, null])
+  expect([names(), files().map(({ id }) => id)]).toEqual([
+    ['a', 'b', 'c'],
+    [null, 'f_b', null, null],
+  ])
 })
 
-test('the file of an alarm does not wait for earlier uploads', async () => {
-  const { uploads, tried, attach } = await page()
-  await attach('channel', 'a', 'b', 'c', 'd')
-  uploads.prioritize('alarm')
-  await attach('alarm', 'note')
-  expect(tried.map(({ name }) => name)).toEqual(['a', 'b', 'c', 'note'])
+test('a message’s files do not wait for a draft’s, nor an alarm’s for either', async () => {
+  const { names, attach, queue } = await page()
+  await attach('a', 'b', 'c')
+  await queue({}, 'd', 'e', 'f')
+  await queue({ priority: 'high' }, 'note')
+  expect(names()).toEqual(['a', 'b', 'd', 'e', 'note'])
 })
 
 test('a failover uploads the running and the finished files of the lost node again', async () => {
-  const { uploads, tried, attach, finish } = await page()
-  await attach('channel', 'a', 'b', 'c')
-  for (const [i, node] of ['https://lost', 'https://lost', 'https://other'].entries())
-    tried[i]?.onBegun({ address: `${node}/files/uploads/${i}` })
+  const { uploads, tried, files, attach, finish } = await page()
+  await attach('a', 'b', 'c')
+  for (const i of [0, 1]) tried[i].onBegun({ address: `https://lost/files/uploads/${i}` })
   await finish('a')
   await finish('c')
   uploads.restartFrom('https://lost')
-  await setTimeout()
-  expect(tried.slice(3)).toMatchObject([
+  await settled()
+  expect(files().map(({ id }) => id)).toEqual([null, null, 'f_c'])
+  expect(tried.slice(3).toSorted((x, y) => x.name.localeCompare(y.name))).toMatchObject([
     { name: 'a', begun: null },
     { name: 'b', begun: null },
   ])
-  expect(uploads.at('channel').map(({ id }) => id)).toEqual([null, null, 'f_c'])
 })
 
-test('a reconnect resumes stalled and failed uploads', async () => {
-  const { uploads, tried, attach, refuse } = await page()
-  await attach('channel', 'a', 'b')
-  await refuse('b', 'The node is not responding.')
+test('an unreachable node fails no file, and a reconnect resumes stalled and resting uploads', async () => {
+  const { uploads, tried, files, attach, fail, progress } = await page()
+  await attach('a', 'b')
+  await fail('a', new UnreachableError('The node is not responding.'))
+  expect([files()[0].failure, progress().delay]).toEqual([null, 'The node is not responding.'])
   uploads.resume()
-  await setTimeout()
+  await settled()
   expect(tried.slice(2).map(({ begun }) => begun?.address)).toEqual(['/files/uploads/a', '/files/uploads/b'])
 })
 
-test('a message gets what was attached to it, when the last of it is there, and not what is attached after it', async () => {
-  const { uploads, attach, finish } = await page()
-  await attach('channel', 'a', 'b')
-  expect(uploads.move('channel', 'message')).toBe(true)
-  expect(uploads.move('channel', 'next message')).toBe(false)
-  await attach('channel', 'c')
-  let isThere = false
-  const arrived = uploads.arrived('message').then((files) => {
-    isThere = true
-    return files.map(({ id, name }) => [id, name])
-  })
-  await finish('c')
+test('a refusal stands beside its file, and the message still goes when it is sent again', async () => {
+  const { outbox, tried, files, queue, finish, fail } = await page()
+  await queue({}, 'a', 'b')
   await finish('a')
-  expect(isThere).toBe(false)
-  await finish('b')
-  expect(await arrived).toEqual([
-    ['f_a', 'a'],
-    ['f_b', 'b'],
-  ])
-})
-
-test('a refusal stands beside its file, and the message still goes when the file is tried again', async () => {
-  const { uploads, tried, attach, finish, refuse } = await page()
-  await attach('channel', 'a', 'b')
-  const arrived = uploads.arrived('channel')
-  await finish('a')
-  await refuse('b', 'There is no room.')
-  expect(uploads.at('channel').map(({ failure }) => failure)).toEqual([null, 'There is no room.'])
-  uploads.retry('channel')
-  expect(uploads.at('channel')[1]?.failure).toBeNull()
-  await setTimeout()
+  await fail('b', refusal)
+  expect(files().map(({ failure }) => failure)).toEqual([null, refusal.message])
+  await settled(outbox.retry(outbox.state.operations[0].frame.id))
   expect(tried.at(-1)?.begun).toEqual({ address: '/files/uploads/b' })
   await finish('b')
-  expect(await arrived).toHaveLength(2)
-})
-
-test('what is removed or given up is not sent on, and who waits for it learns of it', async () => {
-  const { uploads, shelf, ended, attach } = await page()
-  await attach('channel', 'a', 'b')
-  const arrived = uploads.arrived('channel')
-  uploads.remove('channel', uploads.at('channel')[0]!.key)
-  uploads.drop('channel')
-  expect(ended).toEqual([
-    ['a', 'given up'],
-    ['b', 'given up'],
-  ])
-  await expect(arrived).rejects.toThrow('Attach them again')
-  expect(await shelf.load()).toEqual([])
+  expect(outbox.state.operations[0].turn).toBe('due')
 })
 
 test('regression: while the node lets a file wait, its reason is known', async () => {
-  const { uploads, tried, attach } = await page()
-  await attach('channel', 'a')
-  tried[0]?.onBreak('The malware scanner does not answer.')
-  expect(uploads.at('channel')).toMatchObject([
-    { delay: 'The malware scanner does not answer.', failure: null },
-  ])
-  tried[0]?.onProgress(3)
-  expect(uploads.at('channel')).toMatchObject([{ delay: null }])
+  const { tried, attach, progress } = await page()
+  await attach('a')
+  tried[0].onBreak('The malware scanner does not answer.')
+  expect(progress().delay).toBe('The malware scanner does not answer.')
+  tried[0].onProgress(3)
+  expect(progress().delay).toBeNull()
 })
 
-test('regression: the node keeps nothing of what is removed when it is whole, paused or refused', async () => {
-  const { uploads, removed, attach, finish, refuse } = await page()
-  await attach('channel', 'whole', 'paused', 'refused')
+test('regression: the node keeps nothing of what is removed when it is whole, paused, refused or running', async () => {
+  const { outbox, uploads, removed, ended, files, attach, finish, fail } = await page()
+  await attach('whole', 'paused', 'refused', 'running')
   await finish('whole')
-  await refuse('refused', 'There is no room.')
-  uploads.pause(uploads.at('channel')[1]!.key, true)
-  for (const { key } of uploads.at('channel')) uploads.remove('channel', key)
-  await attach('sent', 'kept')
-  await finish('kept')
-  uploads.drop('sent')
+  await fail('refused', refusal)
+  outbox.updateAttachment(files()[1].key, { isPaused: true })
+  uploads.takeBack(files())
+  for (const { key } of files()) outbox.detach(key)
   expect(removed).toEqual(['f_whole', 'paused', 'refused'])
+  expect([ended, outbox.state.drafts]).toEqual([
+    [
+      ['paused', 'paused'],
+      ['running', 'given up'],
+    ],
+    {},
+  ])
 })
 
-test('a photo that is sent with its place goes again, from its beginning', async () => {
-  const { uploads, tried, ended, attach, finish } = await page()
-  await attach('channel', 'photo')
-  const [photo] = uploads.at('channel')
-  expect(photo).toMatchObject({ photoPlace: 'removed' })
-  uploads.keepPhotoPlace(photo!.key, true)
-  await setTimeout()
+test('an image that is sent as it is goes again, from its beginning', async () => {
+  const { uploads, tried, ended, files, attach, finish } = await page()
+  await attach('photo')
+  expect(files()).toMatchObject([{ metadata: 'removed' }])
+  await settled(uploads.keepMetadata(files()[0], true))
   expect(ended).toEqual([['photo', 'given up']])
   await finish('photo')
   expect(tried.map(({ keepsPlace, begun }) => [keepsPlace, begun])).toEqual([
     [false, null],
     [true, null],
   ])
-  expect(uploads.at('channel')).toMatchObject([{ id: 'f_photo', photoPlace: 'kept', failure: null }])
-})
-
-test('an upload that pauses makes room, and goes on where it stopped', async () => {
-  const { uploads, tried, ended, attach } = await page()
-  await attach('channel', 'a', 'b', 'c', 'd')
-  const { key } = uploads.at('channel')[0]!
-  uploads.pause(key, true)
-  await setTimeout()
-  expect(ended).toEqual([['a', 'paused']])
-  expect(tried.at(-1)?.name).toBe('d')
-  uploads.drop('channel')
-  expect(tried).toHaveLength(4)
+  expect(files()).toMatchObject([{ id: 'f_photo', metadata: 'kept', failure: null }])
 })
 
 test('regression: the time that is left does not count the time without a connection', async () => {
   vi.useFakeTimers({ toFake: ['performance'] })
   onTestFinished(() => void vi.useRealTimers())
-  const { uploads, tried, attach } = await page()
-  await attach('channel', 'a')
-  const { onProgress, onBreak } = tried[0]!
-  const rate = () => uploads.at('channel')[0]?.rate
+  const { tried, attach, progress } = await page()
+  await attach('a')
+  const { onProgress, onBreak } = tried[0]
   const sendFor = (from: number, seconds: number) => {
     for (let second = 0; second <= seconds; second += 1) {
       onProgress(from + second * 100)
@@ -216,37 +170,22 @@ test('regression: the time that is left does not count the time without a connec
     }
   }
   sendFor(0, 3)
-  expect(rate()).toBe(100)
+  expect(progress().rate).toBe(100)
   onBreak()
-  expect(rate()).toBeNull()
+  expect(progress().rate).toBeNull()
   vi.advanceTimersByTime(3000)
   sendFor(300, 1)
-  expect(rate()).toBe(100)
+  expect(progress().rate).toBe(100)
 })
 
-test('regression: what was paused stays so when the page is loaded again', async () => {
-  const before = await page()
-  await before.attach('channel', 'a')
-  before.uploads.pause(before.uploads.at('channel')[0]!.key, true)
-  before.uploads.stop()
-  const { uploads, tried } = await page(before.shelf)
-  const [file] = uploads.at('channel')
-  expect([file?.isPaused, tried]).toEqual([true, []])
-  uploads.pause(file!.key, false)
-  await setTimeout()
-  expect(tried.map(({ begun }) => begun?.address)).toEqual(['/files/uploads/a'])
-})
-
-test('a page that is loaded again goes on with what was on its way, for the message that waits for it', async () => {
-  const before = await page()
-  await before.attach('channel', 'a', 'b')
-  await before.finish('a')
-  before.uploads.move('channel', 'message')
-  before.uploads.stop()
-  expect(before.ended).toEqual([['b', 'paused']])
-  const { uploads, tried, finish } = await page(before.shelf)
-  const arrived = uploads.arrived('message')
-  expect(tried.map(({ name, begun }) => [name, begun?.address])).toEqual([['b', '/files/uploads/b']])
-  await finish('b')
-  expect((await arrived).map(({ id }) => id)).toEqual(['f_a', 'f_b'])
+test('1 tab uploads a file, and another goes on where it stopped or takes it over', async () => {
+  const first = await page()
+  await first.attach('a')
+  const second = await page(first.outbox)
+  expect(second.tried).toEqual([])
+  await settled(second.uploads.takeOver())
+  expect([first.ended, second.tried[0].begun]).toEqual([[['a', 'paused']], { address: '/files/uploads/a' }])
+  await settled(second.stop())
+  await first.finish('a')
+  expect(first.files()).toMatchObject([{ id: 'f_a' }])
 })

@@ -1,118 +1,72 @@
 /**
- * Files on their way to the node, by place: a channel, whose next message gets them, or a message that waits for them.
- * They are uploaded in the order in which they were attached, a few at a time. A page that is loaded again goes on with them.
+ * Uploads the outbox's attachments: oldest first and a few at a time.
+ * A Web Lock gives each file to 1 tab. The tab that the user works in takes it over, because a hidden one may be frozen.
  */
-
+import { passes } from '@holdfast/api/client/errors'
 import { Speed } from '@holdfast/api/client/speed'
-import { plainFileName, plainMediaType } from '@holdfast/api/contract/file-name'
-import { mediaTypeOf } from '@holdfast/api/contract/file-types'
-import type { FileView } from '@holdfast/api/contract/files'
+import { HoldfastError } from '@holdfast/api/contract/errors'
 import { t } from '@lingui/core/macro'
+import { createStore, type StoreApi } from 'zustand/vanilla'
+import { signedOutCodes } from '../../lib/errors.ts'
 import { messageOf } from '../../lib/text/error-text.ts'
 import { renderNodeText } from '../../lib/text/node-text.ts'
-import { type FileUpload, type SendFile, type SendOptions, viewOf } from './file-upload.ts'
-import type { KeptUpload, UploadShelf } from './upload-shelf.ts'
+import type { Outbox } from '../outbox/outbox.ts'
+import { type Attachment, noProgress, type Progress, type SendFile, type SendOptions } from './file-upload.ts'
 
-/** More would share the same line, and the first would be there later. */
-const uploadsAtOnce = 3
-/** The files of a high-priority message may exceed that, so that large uploads do not block them. */
-const priorityUploadsAtOnce = uploadsAtOnce + 1
+/** For each of 3 classes, so that none waits for another: messages with a priority, other messages, and drafts or messages that were passed. */
+const uploadsAtOnce = 2
 /** How often progress is shown. */
 const progressMs = 250
+/** After a failure that may pass, unless the connection returns sooner. */
+const retryMs = 15_000
 
-/** For a place without any: always the same, so that nothing draws again for it. */
-const noUploads: readonly FileUpload[] = []
-const notRunning = { sent: 0, rate: null, isPaused: false, delay: null, failure: null, picture: null }
+interface UploadsOptions {
+  outbox: Outbox
+  send: SendFile
+  /** Has the node remove a file, or an upload that is not finished. */
+  removeFile: (id: string) => void
+}
 
-type Shelf = Pick<UploadShelf, 'open' | 'close' | 'load' | 'content' | 'keep' | 'drop'>
+const isDue = (file: Attachment | undefined): file is Attachment =>
+  file?.id === null && file.failure === null && !file.isPaused
+
+/** Whether the file itself is at fault, and not the network, the session or a busy node. */
+const isFinal = ({ cause }: Error): boolean =>
+  cause instanceof HoldfastError ? !passes(cause) && !signedOutCodes.has(cause.code) : cause === undefined
 
 export class Uploads {
-  readonly #send: SendFile
-  readonly #shelf: Shelf
-  readonly #removeFile: (id: string) => void
-  readonly #listeners = new Set<() => void>()
-  readonly #running = new Map<number, AbortController>()
-  readonly #prioritySlots = new Set<string>()
-  #byDestination: ReadonlyMap<string, readonly FileUpload[]> = new Map()
-  #nextKey = Date.now()
-  #restored: Promise<void> | null = null
+  /** By the attachment's key. */
+  readonly progress: StoreApi<Readonly<Record<string, Progress>>> = createStore(() => ({}))
+  readonly #o: UploadsOptions
+  readonly #running = new Map<string, AbortController>()
+  /** The files that this tab is sending, and not only waiting for. */
+  readonly #sending = new Set<string>()
+  /** The files that wait for their next attempt. */
+  readonly #resting = new Map<string, ReturnType<typeof setTimeout>>()
   #isStopped = true
 
-  /** @param removeFile has the node remove a file, or an upload that is not finished */
-  constructor(send: SendFile, shelf: Shelf, removeFile: (id: string) => void) {
-    this.#removeFile = removeFile
-    this.#send = send
-    this.#shelf = shelf
+  constructor(options: UploadsOptions) {
+    this.#o = options
   }
 
-  readonly subscribe = (listener: () => void): (() => void) => {
-    this.#listeners.add(listener)
-    return () => this.#listeners.delete(listener)
-  }
-
-  /** Goes on with what this tab has not finished, until `stop`. */
-  start(): void {
+  /** @returns the function that stops it. Nothing is lost: the node keeps what it has, and the outbox the rest. */
+  start(): () => void {
     this.#isStopped = false
-    this.#shelf.open()
-    this.#restored ??= this.#restore()
-    this.#pump()
-  }
-
-  /** Nothing is lost: the node keeps what it has, and the browser the rest. */
-  stop(): void {
-    this.#isStopped = true
-    for (const running of this.#running.values()) running.abort('paused')
-    this.#running.clear()
-    this.#shelf.close()
-  }
-
-  at(place: string): readonly FileUpload[] {
-    return this.#byDestination.get(place) ?? noUploads
-  }
-
-  /** The places that have files. */
-  get destinations(): string[] {
-    return [...this.#byDestination.keys()]
-  }
-
-  add(place: string, files: readonly File[]): void {
-    const added = files.map((content): FileUpload => {
-      const name = plainFileName(content.name)
-      const about = { name, type: mediaTypeOf(name, plainMediaType(content.type)) }
-      const key = this.#nextKey
-      this.#nextKey += 1
-      const file = {
-        ...notRunning,
-        ...about,
-        key,
-        size: content.size,
-        photoPlace: null,
-        begun: null,
-        id: null,
-      }
-      this.#shelf.keep(keptOf(place, file), content)
-      return file
+    const unsubscribe = this.#o.outbox.store.subscribe(({ attachments, operations }, before) => {
+      if (attachments !== before.attachments || operations !== before.operations) this.#pump()
     })
-    this.#set(place, [...this.at(place), ...added])
     this.#pump()
+    return () => {
+      this.#isStopped = true
+      unsubscribe()
+      this.resume()
+    }
   }
 
-  remove(place: string, key: number): void {
-    const files = this.at(place)
-    this.#takeBack(key)
-    this.#forget(files.filter((file) => file.key === key))
-    this.#set(
-      place,
-      files.filter((file) => file.key !== key),
-    )
-    this.#pump()
-  }
-
-  /** Tries again what has failed, at one place or at all. */
-  retry(place?: string): void {
-    for (const [each, files] of this.#byDestination)
-      if (place === undefined || each === place)
-        for (const { key, failure } of files) if (failure !== null) this.#change(key, { failure: null })
+  /** Ends the wait for the next attempt. */
+  retry(): void {
+    for (const timer of this.#resting.values()) clearTimeout(timer)
+    this.#resting.clear()
     this.#pump()
   }
 
@@ -122,192 +76,145 @@ export class Uploads {
     this.retry()
   }
 
+  /** Takes over the uploads of other tabs. */
+  takeOver(): void {
+    for (const key of [...this.#running.keys()]) {
+      if (this.#sending.has(key)) continue
+      this.#halt(key)
+      void this.#run(key, true)
+    }
+  }
+
   /** After a failover: uploads again what was sent to the lost node, which may have the only copy. */
   restartFrom(node: string): void {
-    for (const { key, begun, id } of [...this.#byDestination.values()].flat()) {
-      if (begun === null ? id !== null : !begun.address.startsWith(`${node}/`)) continue
-      this.#halt(key, 'paused')
-      this.#change(key, { id: null, begun: null, sent: 0, rate: null, failure: null })
+    for (const { key, begun, id } of Object.values(this.#o.outbox.state.attachments)) {
+      if (begun === null ? id === null : begun.address.startsWith(`${node}/`)) this.#restart(key, 'paused')
     }
-    this.#pump()
   }
 
-  /** Uploads the files of a place before all others. */
-  prioritize(place: string): void {
-    this.#prioritySlots.add(place)
-    this.#pump()
+  /** Sends an image again, as it is or without its metadata. */
+  keepMetadata(file: Attachment, keeps: boolean): void {
+    this.takeBack([file])
+    this.#restart(file.key, undefined, { metadata: keeps ? 'kept' : 'removed' })
   }
 
-  pause(key: number, isPaused: boolean): void {
-    if (isPaused) this.#halt(key, 'paused')
-    this.#change(key, { isPaused, rate: null })
-    this.#pump()
+  /** Has the node remove what it has of these files, which would otherwise count for a day against the user's quota. */
+  takeBack(files: readonly Attachment[]): void {
+    for (const { key, id, begun } of files) {
+      // One that runs is removed when it is stopped; a whole one takes its preview along.
+      const address = this.#sending.has(key) ? undefined : begun?.address
+      const ids = id === null ? [address?.split('/').at(-1), begun?.preview] : [id]
+      for (const each of ids) if (each !== undefined) this.#o.removeFile(each)
+    }
   }
 
-  /** Sends a photo again, with the place where it was taken or without it. */
-  keepPhotoPlace(key: number, keeps: boolean): void {
-    this.#takeBack(key)
-    this.#halt(key)
-    const photoPlace = keeps ? 'kept' : 'removed'
-    this.#change(key, { photoPlace, id: null, begun: null, sent: 0, rate: null, failure: null })
-    this.#pump()
-  }
-
-  /** Hands the files of one place to another. @returns whether there were any */
-  move(from: string, to: string): boolean {
-    const files = this.at(from)
-    if (files.length === 0) return false
-    for (const file of files) this.#shelf.keep(keptOf(to, file))
-    this.#set(from, [])
-    this.#set(to, files)
-    return true
-  }
-
-  /** Has the node remove what it has of the files at a place, which no message is to carry. */
-  withdraw(place: string): void {
-    for (const { key } of this.at(place)) this.#takeBack(key)
-  }
-
-  /** Gives up what is at a place. */
-  drop(place: string): void {
-    this.#prioritySlots.delete(place)
-    this.#forget(this.at(place))
-    this.#set(place, [])
-    this.#pump()
-  }
-
-  /** The files of a place as soon as all of them are at the node. @throws Error when nothing is at the place any more */
-  async arrived(place: string): Promise<FileView[]> {
-    await this.#restored
-    return new Promise((resolve, reject) => {
-      const look = () => {
-        const files = this.at(place)
-        const views = files.map(viewOf).filter((view) => view !== null)
-        if (views.length < files.length) return
-        end()
-        if (views.length > 0) resolve(views)
-        else reject(new Error(t`The browser no longer has the files of this message. Attach them again.`))
-      }
-      const end = this.subscribe(look)
-      look()
-    })
-  }
-
-  async #restore(): Promise<void> {
-    for (const { place, ...kept } of await this.#shelf.load())
-      this.#set(place, [...this.at(place), { ...notRunning, ...kept }])
+  #restart(key: string, reason?: 'paused', fields?: Partial<Attachment>): void {
+    this.#halt(key, reason)
+    clearTimeout(this.#resting.get(key))
+    this.#resting.delete(key)
+    this.#show(key, { sent: 0, rate: null })
+    this.#o.outbox.updateAttachment(key, { ...fields, id: null, begun: null, failure: null })
     this.#pump()
   }
 
   #pump(): void {
+    const { attachments, operations } = this.#o.outbox.state
+    for (const key of [...this.#running.keys()])
+      if (!isDue(attachments[key])) this.#halt(key, key in attachments ? 'paused' : undefined)
+    const shown = Object.entries(this.progress.getState())
+    const gone = shown.filter(([key]) => !(key in attachments))
+    for (const [, { picture }] of gone) if (picture !== null) URL.revokeObjectURL(picture)
+    if (gone.length > 0)
+      this.progress.setState(Object.fromEntries(shown.filter(([key]) => key in attachments)), true)
     if (this.#isStopped) return
-    for (const place of this.#prioritySlots) this.#startDue(this.at(place), priorityUploadsAtOnce)
-    this.#startDue([...this.#byDestination.values()].flat(), uploadsAtOnce)
-  }
-
-  #startDue(files: readonly FileUpload[], limit: number): void {
-    for (const file of files) {
-      if (this.#running.size >= limit) return
-      const isDue = file.id === null && file.failure === null && !file.isPaused
-      if (isDue && !this.#running.has(file.key)) void this.#run(file)
+    const awaited = operations.filter(({ isPassed, turn }) => turn === 'uploading' && !isPassed)
+    const filesOf = (hasPriority: boolean) =>
+      awaited.flatMap((each) => ('priority' in each.frame === hasPriority ? each.attachments : []))
+    const [urgent, queued] = [filesOf(true), filesOf(false)]
+    const keys = new Set([...urgent, ...queued].map(({ key }) => key))
+    for (const files of [urgent, queued, Object.values(attachments).filter(({ key }) => !keys.has(key))]) {
+      const due = files.filter((file) => isDue(file) && !this.#resting.has(file.key))
+      for (const { key } of due.slice(0, uploadsAtOnce)) if (!this.#running.has(key)) void this.#run(key)
     }
   }
 
-  async #run(file: FileUpload): Promise<void> {
-    const { key, name, type, size, photoPlace, begun } = file
+  async #run(key: string, steal = false): Promise<void> {
+    const { outbox } = this.#o
     const running = new AbortController()
-    this.#running.set(key, running)
     const { signal } = running
-    const change = (next: Partial<FileUpload>) => {
-      if (!signal.aborted) this.#change(key, next)
-    }
-    change({ delay: null })
+    this.#running.set(key, running)
+    await outbox.contentSettled(key)
+    if (!signal.aborted)
+      await navigator.locks
+        .request(`holdfast-upload ${key}`, steal ? { steal } : { signal }, async () => {
+          // The tab that had the lock may have finished it.
+          await outbox.refreshAttachment(key)
+          await this.#upload(key, signal)
+          await outbox.refreshAttachment(key)
+        })
+        // Another tab has taken it over.
+        .catch(() => running.abort('paused'))
+    if (this.#running.get(key) === running) this.#halt(key, 'paused')
+    this.#pump()
+  }
+
+  async #upload(key: string, signal: AbortSignal): Promise<void> {
+    const { outbox, send } = this.#o
+    const file = outbox.state.attachments[key]
+    if (signal.aborted || !isDue(file)) return
+    this.#sending.add(key)
+    const update = (fields: Partial<Attachment>) => signal.aborted || outbox.updateAttachment(key, fields)
+    const show = (fields: Partial<Progress>) => signal.aborted || this.#show(key, fields)
+    const { name, type, size, metadata, begun } = file
     let speed = new Speed()
     let shownAt = 0
     const options: SendOptions = {
-      name,
-      type,
-      begun,
-      signal,
-      keepsPlace: photoPlace === 'kept',
-      onFound: ({ hasPlace, picture }) =>
-        change({
-          photoPlace: hasPlace ? (photoPlace ?? 'removed') : null,
-          picture: picture === null ? null : URL.createObjectURL(picture),
-        }),
-      onBegun: (next) => change({ begun: next }),
+      ...{ name, type, begun, signal, keepsPlace: metadata === 'kept' },
+      onFound: ({ hasPlace, picture }) => {
+        if (hasPlace && metadata === null) update({ metadata: 'removed' })
+        if (picture !== null && !this.progress.getState()[key]?.picture)
+          show({ picture: URL.createObjectURL(picture) })
+      },
+      onBegun: (next) => update({ begun: next }),
       onProgress: (sent) => {
         const now = performance.now()
         if (now - shownAt < progressMs) return
         shownAt = now
-        change({ sent, rate: speed.at(sent, now), ...(sent > 0 && sent < size && { delay: null }) })
+        show({ sent, rate: speed.at(sent, now), ...(sent > 0 && sent < size && { delay: null }) })
       },
       // The time until it goes on says nothing of the line.
       onBreak: (reason, refusal) => {
         speed = new Speed()
-        change({ rate: null, delay: reason === undefined ? null : renderNodeText(refusal?.text ?? reason) })
+        show({ rate: null, delay: reason === undefined ? null : renderNodeText(refusal?.text ?? reason) })
       },
     }
+    show({ delay: null })
     try {
-      const content = await this.#shelf.content({ key, size, type })
-      if (content === null) throw new Error(t`The browser no longer has this file. Attach it again.`)
-      change({ id: await this.#send(content, options), sent: size, rate: null })
+      const content = await outbox.content(file)
+      if (content === null) update({ failure: t`The browser no longer has this file. Attach it again.` })
+      else update({ id: await send(content, options) })
     } catch (error) {
-      change({ failure: messageOf(error), rate: null })
-    } finally {
-      if (this.#running.get(key) === running) this.#running.delete(key)
-      this.#pump()
+      if (signal.aborted) return
+      show({ rate: null })
+      if (error instanceof Error && isFinal(error)) update({ failure: messageOf(error) })
+      else {
+        show({ delay: messageOf(error) })
+        this.#resting.set(
+          key,
+          setTimeout(() => this.retry(), retryMs),
+        )
+      }
     }
-  }
-
-  /** Otherwise it would count for a day against what the person may have. */
-  #takeBack(key: number): void {
-    const { id, begun } = [...this.#byDestination.values()].flat().find((file) => file.key === key) ?? {}
-    // One that runs is removed when it is stopped; a whole one takes its preview along.
-    const address = this.#running.has(key) ? undefined : begun?.address
-    const ids = id == null ? [address?.split('/').at(-1), begun?.preview] : [id]
-    for (const each of ids) if (each !== undefined) this.#removeFile(each)
   }
 
   /** Stops an upload that runs; without a reason the node forgets it. */
-  #halt(key: number, reason?: 'paused'): void {
+  #halt(key: string, reason?: 'paused'): void {
     this.#running.get(key)?.abort(reason)
     this.#running.delete(key)
+    this.#sending.delete(key)
   }
 
-  #forget(files: readonly FileUpload[]): void {
-    for (const { key, picture } of files) {
-      this.#halt(key)
-      this.#shelf.drop(key)
-      if (picture !== null) URL.revokeObjectURL(picture)
-    }
+  #show(key: string, fields: Partial<Progress>): void {
+    this.progress.setState((all) => ({ [key]: { ...(all[key] ?? noProgress), ...fields } }))
   }
-
-  #change(key: number, change: Partial<FileUpload>): void {
-    for (const [place, files] of this.#byDestination) {
-      const known = files.find((file) => file.key === key)
-      if (known === undefined) continue
-      if (known.picture !== null && change.picture !== undefined) URL.revokeObjectURL(known.picture)
-      const next = { ...known, ...change }
-      if (['id', 'begun', 'photoPlace', 'isPaused'].some((fact) => fact in change))
-        this.#shelf.keep(keptOf(place, next))
-      this.#set(
-        place,
-        files.map((file) => (file === known ? next : file)),
-      )
-    }
-  }
-
-  #set(place: string, files: readonly FileUpload[]): void {
-    const destinations = new Map(this.#byDestination)
-    if (files.length > 0) destinations.set(place, files)
-    else destinations.delete(place)
-    this.#byDestination = destinations
-    for (const listener of this.#listeners) listener()
-  }
-}
-
-const keptOf = (place: string, file: FileUpload): KeptUpload => {
-  const { key, name, type, size, photoPlace, isPaused, begun, id } = file
-  return { place, key, name, type, size, photoPlace, isPaused, begun, id }
 }

@@ -8,6 +8,7 @@ import { Banners } from './banners.tsx'
 import { LinkNotice } from './connection-banner.tsx'
 import { LostNotice } from './lost-banner.tsx'
 import { NotConnectedBanner } from './not-connected-banner.tsx'
+import { NotSentNotice } from './not-sent.tsx'
 import { OfflineNotices } from './offline-notices.tsx'
 import { UndeliveredBanner } from './undelivered.tsx'
 
@@ -21,6 +22,7 @@ export function ChatNotices() {
         <>
           <LinkNotice />
           <LostNotice />
+          <NotSentNotice />
           <UndeliveredBanner />
           <OfflineNotices />
           {isPhone && <PhoneHint />}

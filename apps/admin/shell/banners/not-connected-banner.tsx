@@ -7,7 +7,7 @@ import { Notice, NoticeButton } from '../../components/notice/notice.tsx'
 import { clockOffsetMs } from '../../lib/clock.ts'
 import { probeNow, useReachability } from '../../lib/connection/reachability.ts'
 import { formatDuration } from '../../lib/format.ts'
-import { useStoreStatus } from '../../live/offline/use-offline-store.ts'
+import { useIsOutboxDurable } from '../../live/outbox/use-outbox.ts'
 import { MessagingContext, useLiveOr } from '../../live/use-messaging.tsx'
 
 /** A connection that returns within this time is not worth a banner. */
@@ -23,7 +23,7 @@ export function NotConnectedBanner() {
 
 function Message({ since }: { since: number }) {
   const messaging = useContext(MessagingContext)
-  const isStored = useStoreStatus() === 'on'
+  const isStored = useIsOutboxDurable()
   const downMs = useNow() - clockOffsetMs() - since
   if (downMs < quietMs) return null
   const retry = () => {

@@ -3,8 +3,8 @@ import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { useState } from 'react'
 import { Notice, NoticeButton } from '../../components/notice/notice.tsx'
+import { useStoreStatus } from '../../live/offline/message-store.ts'
 import { useIsOutdated } from '../../live/offline/service-worker.ts'
-import { useStoreStatus } from '../../live/offline/use-offline-store.ts'
 
 /** Says that the browser cannot store messages, or that the node serves another build. */
 export function OfflineNotices() {

@@ -19,9 +19,15 @@ export function openStore({ database, store }: BrowserStore): Promise<IDBDatabas
 
 /**
  * Makes one request in a transaction of its own, after those that were made before.
+ * @param hasFollowUps whether the result of a request leads to further requests
  * @returns its result once the transaction is complete @throws what IndexedDB says
  */
-export function inStore<T>(database: IDBDatabase, mode: IDBTransactionMode, use: Use<T>): Promise<T> {
+export function inStore<T>(
+  database: IDBDatabase,
+  mode: IDBTransactionMode,
+  use: Use<T>,
+  hasFollowUps = false,
+): Promise<T> {
   return new Promise<T>((resolve, reject) => {
     const [store = ''] = database.objectStoreNames
     const transaction = database.transaction(store, mode)
@@ -29,7 +35,7 @@ export function inStore<T>(database: IDBDatabase, mode: IDBTransactionMode, use:
     transaction.oncomplete = () => resolve(request.result)
     transaction.onabort = () => reject(transaction.error)
     // Otherwise a page that is closed meanwhile takes it back.
-    transaction.commit()
+    if (!hasFollowUps) transaction.commit()
   })
 }
 

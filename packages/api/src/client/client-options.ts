@@ -36,6 +36,8 @@ export interface ChangeOptions {
   id?: string
   /** Cancels the message when aborted. It may still be stored if it was sent before. */
   signal?: AbortSignal
+  /** Told each time that a node refuses it for now; it is sent again all the same. With it, a `spooled` message also outlasts a full disk. */
+  onDelayed?: OnDelayed
 }
 
 export interface EditOptions extends ChangeOptions {
@@ -61,8 +63,6 @@ export interface SendOptions extends EditOptions {
   occurrence?: string | undefined
   /** Closes the sender's open alarm with this `alarmKey`. */
   allClear?: boolean | undefined
-  /** Told each time that a node refuses it for now; it is sent again all the same. With it, a `spooled` message also outlasts a full disk. */
-  onDelayed?: OnDelayed
 }
 
 /**

@@ -197,7 +197,11 @@ export class Client {
 
   /** Submits any operation of contract/operations.ts, with the guarantees of `send`. */
   perform(operation: NewOperation, options: ChangeOptions = {}): Promise<Acknowledgement> {
-    return this.#sender.submit({ ...operation, id: options.id ?? this.#nextId() }, options.signal)
+    return this.#sender.submit(
+      { ...operation, id: options.id ?? this.#nextId() },
+      options.signal,
+      options.onDelayed,
+    )
   }
 
   /** Resolves when the outbox has room; await it between sends to send without end at the node's pace. */

@@ -1,18 +1,16 @@
 'use client'
 /** The bars for requests for help, and for answers that are unsent or refused. A toast would be hidden by a full-screen alarm. */
-import { HoldfastError } from '@holdfast/api/contract/errors'
+import { alarmId } from '@holdfast/api/contract/alarm-state'
 import { plural, t } from '@lingui/core/macro'
 import { ExclamationTriangleIcon } from '@patternfly/react-icons/dist/esm/icons/exclamation-triangle-icon'
 import { type ReactNode, useContext, useEffect, useState } from 'react'
-import { useUnloadWarning } from '../../../components/dialogs/unsaved-changes.ts'
 import { paths } from '../../../lib/paths.ts'
-import { messageOf } from '../../../lib/text/error-text.ts'
 import { shorten } from '../../../lib/text/shorten.ts'
 import { isolated } from '../../../lib/text/shown-name.ts'
 import type { Alarm } from '../../../live/alarms/alarm.ts'
-import type { AlarmsState, Refusal } from '../../../live/alarms/alarm-store.ts'
+import type { AlarmsState } from '../../../live/alarms/alarm-store.ts'
+import type { UnsentAnswer } from '../../../live/alarms/answers.ts'
 import { AlarmsContext, useAlarms } from '../../../live/alarms/use-alarms.ts'
-import { useStoreStatus } from '../../../live/offline/use-offline-store.ts'
 import { useEntryText } from '../../../live/use-entry-text.ts'
 import { useLiveOr } from '../../../live/use-messaging.tsx'
 import { SoundBlocked } from '../../messaging/urgent/banners.tsx'
@@ -81,7 +79,7 @@ function HelpRequests({ item, reveal, isSoundBlocked }: NoticeProps & { item: He
   const { alarm, contents } = item
   const store = useContext(AlarmsContext)
   const openItem = useOpenItem()
-  const dismiss = () => store?.perform({ kind: 'dismiss-help', key: alarm.key })
+  const dismiss = () => store?.dismissHelp(alarm.key)
   const text = useEntryText(alarm.text, alarm)
   const onOpen = () => {
     reveal()
@@ -101,24 +99,21 @@ function HelpRequests({ item, reveal, isSoundBlocked }: NoticeProps & { item: He
   )
 }
 
-function Refused({ refusal: { key, error } }: { refusal: Refusal }) {
+function Refused({ refusal }: { refusal: UnsentAnswer }) {
   const store = useContext(AlarmsContext)
-  const asksAgain = useAlarms(({ waiting }) => waiting.some((alarm) => alarm.key === key))
-  const dismiss = (
-    <button type="button" onClick={() => store?.perform({ kind: 'dismiss-refusal' })}>{t`Dismiss`}</button>
-  )
+  const asksAgain = useAlarms(({ waiting }) => waiting.some((alarm) => alarm.key === alarmId(refusal.alarm)))
+  const dismiss = <button type="button" onClick={() => store?.answers.dismiss(refusal)}>{t`Dismiss`}</button>
   return (
     <Notice title={t`Your answer was not recorded`} actions={dismiss}>
-      {asksAgain && error instanceof HoldfastError && error.code === 'conflict'
+      {asksAgain && refusal.failure?.code === 'conflict'
         ? t`The alarm has changed. Read it and answer again.`
-        : messageOf(error)}
+        : refusal.failure?.text}
     </Notice>
   )
 }
 
 function Unsent({ count, hasHelp }: { count: number; hasHelp: boolean }) {
   const isConnected = useLiveOr(false, ({ link }) => link.state === 'live')
-  useUnloadWarning(useStoreStatus() !== 'on')
   const [isLate, setLate] = useState(false)
   useEffect(() => {
     const timer = setTimeout(setLate, confirmMs, true)

@@ -1,5 +1,6 @@
 'use client'
 /** The banner of the ring list. It shows 1 item whole, and previews of others. */
+import { alarmId } from '@holdfast/api/contract/alarm-state'
 import { plural, t } from '@lingui/core/macro'
 import { BellIcon } from '@patternfly/react-icons/dist/esm/icons/bell-icon'
 import { useCallback, useLayoutEffect, useRef, useState } from 'react'
@@ -74,7 +75,7 @@ export function RingBar({ layout }: { layout: BannerSize }) {
 /** The strictest item, or the one that the user chose. The answers follow the text, so a long text must be scrolled to its end. */
 export function RingBanner({ layout, isSoundBlocked }: { layout: BannerSize; isSoundBlocked: boolean }) {
   const { items, newest } = useItems()
-  const refused = useAlarms(({ refusal }) => refusal?.key)
+  const refused = useAlarms(({ refusal }) => refusal && alarmId(refusal.alarm))
   const [strictest] = items
   // A choice ends when another item becomes the strictest.
   const [choice, setChoice] = useState<{ key: string; insteadOf: string }>()

@@ -3,8 +3,10 @@
 import { isTimeCritical } from '@holdfast/api/client/text-first'
 import { plural, t } from '@lingui/core/macro'
 import { useEffect, useState } from 'react'
+import { useShallow } from 'zustand/shallow'
 import { paths } from '../../../lib/paths.ts'
-import type { SendRow } from '../../../live/offline/stored-outbox.ts'
+import type { OutboxFrame, UnsentOperation } from '../../../live/outbox/operation.ts'
+import { useOutbox } from '../../../live/outbox/use-outbox.ts'
 import { useLiveOr, useMessaging } from '../../../live/use-messaging.tsx'
 import { usePlainText } from '../../messaging/rich-text/use-tree.ts'
 import { useOpen } from '../../messaging/urgent/use-open.ts'
@@ -15,17 +17,17 @@ import css from './unsent-alarms.module.css'
 /** A connected node normally stores a message within this time. */
 const graceMs = 2_000
 
-const isRefused = ({ send }: SendRow) => send.failure !== null
+type UnsentAlarm = UnsentOperation & { frame: Extract<OutboxFrame, { t: 'send' }> }
+
+const isRefused = ({ failure }: UnsentOperation) => failure !== undefined
+const needsBar = (each: UnsentOperation): each is UnsentAlarm =>
+  each.frame.t === 'send' && isTimeCritical(each.frame) && (isRefused(each) || !each.isAtSite)
 
 /** The messages that need a bar, oldest first. One that an edge node has queued already rings at its site. */
-export function useUnsentAlarms(): SendRow[] {
-  const sends = useLiveOr(null, (state) => state.sends)
+export function useUnsentAlarms(): UnsentAlarm[] {
+  const unsent = useOutbox(useShallow(({ operations }) => operations.filter(needsBar)))
   const isConnected = useLiveOr(false, ({ link }) => link.state === 'live')
-  const unsent = [...(sends ?? [])]
-    .flatMap(([channel, pending]) => pending.map((send) => ({ channel, send })))
-    .filter((row) => isTimeCritical(row.send) && (isRefused(row) || !row.send.isKept))
-    .sort((a, b) => a.send.at - b.send.at)
-  const oldestId = unsent.find((row) => !isRefused(row))?.send.id
+  const oldestId = unsent.find((row) => !isRefused(row))?.frame.id
   const [lateId, setLateId] = useState<string>()
   useEffect(() => {
     const timer = setTimeout(setLateId, graceMs, oldestId)
@@ -35,14 +37,14 @@ export function useUnsentAlarms(): SendRow[] {
 }
 
 /** Shows 1 refusal at a time: dismissing it shows the next. */
-export function UnsentAlarms({ unsent, reveal }: { unsent: readonly SendRow[]; reveal: () => void }) {
+export function UnsentAlarms({ unsent, reveal }: { unsent: readonly UnsentAlarm[]; reveal: () => void }) {
   const refused = unsent.find(isRefused)
   // The node that has spooled a message may have failed since.
   const isConnected = useLiveOr(false, ({ link }) => link.state === 'live')
   const pending = unsent.filter((row) => !isRefused(row))
-  const waiting = pending.filter(({ send }) => !(isConnected && send.isSpooled))
+  const waiting = pending.filter(({ isSpooled }) => !(isConnected && isSpooled))
   const spooled = pending.length - waiting.length
-  const alarms = waiting.filter(({ send }) => send.ack).length
+  const alarms = waiting.filter(({ frame }) => frame.ack).length
   const messages = waiting.length - alarms
   const titles = [
     alarms > 0 && plural(alarms, { one: '# alarm not sent yet', other: '# alarms not sent yet' }),
@@ -51,7 +53,7 @@ export function UnsentAlarms({ unsent, reveal }: { unsent: readonly SendRow[]; r
   ]
   return (
     <>
-      {refused && <Refused key={refused.send.id} {...refused} reveal={reveal} />}
+      {refused && <Refused key={refused.frame.id} {...refused} reveal={reveal} />}
       {waiting.length > 0 && (
         <Notice title={titles.filter(Boolean).join(' · ')}>
           {t`Call for help in another way if you can.`} {t`Keep Holdfast open. It retries automatically.`}
@@ -72,7 +74,8 @@ export function UnsentAlarms({ unsent, reveal }: { unsent: readonly SendRow[]; r
 }
 
 /** Shows the whole text, because a user who was removed from the channel can read it nowhere else. */
-function Refused({ channel, send, reveal }: SendRow & { reveal: () => void }) {
+function Refused({ frame: send, failure, reveal }: UnsentAlarm & { reveal: () => void }) {
+  const { channel } = send
   const messaging = useMessaging()
   const open = useOpen()
   const isMember = useLiveOr(false, ({ channels }) => channels.has(channel))
@@ -84,12 +87,12 @@ function Refused({ channel, send, reveal }: SendRow & { reveal: () => void }) {
           {t`Open message`}
         </button>
       )}
-      <GuardedButton onClick={() => messaging.cancel(channel, send.id)}>{t`Dismiss`}</GuardedButton>
+      <GuardedButton onClick={() => messaging.withdraw(send.id)}>{t`Dismiss`}</GuardedButton>
     </>
   )
   return (
     <Notice isUrgent title={send.ack ? t`Alarm not sent` : t`Urgent message not sent`} actions={actions}>
-      <p>{send.failure}</p>
+      <p>{failure?.text}</p>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll a long text */}
       <blockquote className={css.text} tabIndex={0}>
         “{text}”

@@ -1,5 +1,5 @@
 'use client'
-import { type AlarmView, alarmId } from '@holdfast/api/contract/alarm-state'
+import type { AlarmView } from '@holdfast/api/contract/alarm-state'
 import { t } from '@lingui/core/macro'
 import { useContext } from 'react'
 import { type Answer, contentKey, isRollCall, possibleAnswers } from '../../../live/alarms/alarm.ts'
@@ -21,7 +21,7 @@ interface AnswerButtonsProps {
 /** The caller must show the alarm's whole text. New content gets new buttons, so neither a held finger nor the focus carries over. */
 export function AnswerButtons({ alarm, ...props }: AnswerButtonsProps) {
   const store = useContext(AlarmsContext)
-  const unsent = useAlarms(() => store?.answers.unsent.get(alarmId(alarm))?.answer ?? null)
+  const unsent = useAlarms(() => store?.answers.unsentTo(alarm)?.answer ?? null)
   const answers = possibleAnswers({ unsent, ...alarm })
   return answers.map((answer) => (
     <GuardedButton

@@ -16,8 +16,8 @@ export function AlarmChannels({ onChosen }: { onChosen: () => void }) {
     .filter(({ kind, mayPost, archived }) => kind !== 'direct' && mayPost && !archived)
     .sort((a, b) => collator.compare(channelTitle(a), channelTitle(b)))
   const write = (id: string) => {
-    const draft = messaging.draft(id)
-    messaging.keepDraft(id, { ...draft, urgency: urgencyOf('alarm', draft.urgency) })
+    const { outbox } = messaging
+    outbox.changeDraft(id, { urgency: urgencyOf('alarm', outbox.draft(id).urgency) })
     onChosen()
     changeQuery(paths.messages(id))
   }

@@ -67,7 +67,7 @@ function Confirmation({ template, onClose }: { template: AlarmTemplateView; onCl
     if (isSent.current) return
     isSent.current = true
     // With `fileIds`, the alarm neither takes the attachments of the channel's draft nor waits for them.
-    messaging.send(channel, { body: text, priority, ack, reply: null, format: undefined, fileIds: [] })
+    messaging.send(channel, { body: text, priority, ack, reply: null, format: undefined })
     // Without a connection, the router would reload the page and could lose the alarm.
     changeQuery(paths.messages(channel))
   }

@@ -55,7 +55,7 @@ export function useOpenItem(): (item: RingItem) => void {
   return (item) =>
     open(urlOf(item), () => {
       if (item.kind === 'message') inbox?.request(item.message)
-      if (item.kind === 'help') alarms?.perform({ kind: 'dismiss-help', key: item.alarm.key })
+      if (item.kind === 'help') alarms?.dismissHelp(item.alarm.key)
     })
 }
 

@@ -1,5 +1,7 @@
 import { t } from '@lingui/core/macro'
-import type { OutboxContents } from '../../../live/offline/stored-outbox.ts'
+import { hasContent } from '../../../live/outbox/draft.ts'
+import { openOutbox } from '../../../live/outbox/open-outbox.ts'
+import { isAtRisk } from '../../../live/outbox/operation.ts'
 
 /** The reasons to ask before a sign-out, and the sign-out itself. */
 export interface Question {
@@ -15,6 +17,18 @@ export const isNeeded = ({ unsent, hasDrafts, isOnDuty }: Question): boolean =>
 export const titleOf = ({ isOnDuty }: Question): string =>
   isOnDuty ? t`Sign out while you are on duty?` : t`Sign out and delete unsent messages?`
 
-/** The keys of the stored drafts that have text. */
-export const draftKeysOf = ({ drafts }: OutboxContents): string[] =>
-  drafts.filter(({ text }) => text.trim() !== '').map(({ key }) => key)
+/** What a sign-out would delete in any tab. A draft counts only in a conversation that the user can still open. */
+export async function readUnsent(
+  person: string,
+  mayOpen: (channel: string) => boolean = () => true,
+): Promise<Pick<Question, 'unsent' | 'hasDrafts'>> {
+  const outbox = openOutbox(person)
+  await outbox.loaded
+  const { operations, drafts } = outbox.state
+  return {
+    unsent: operations.filter(isAtRisk).length,
+    hasDrafts: Object.entries(drafts).some(
+      ([place, each]) => hasContent(each) && mayOpen(place.split(' ')[0] ?? ''),
+    ),
+  }
+}

@@ -3,24 +3,12 @@ import { t } from '@lingui/core/macro'
 import { useEffect, useRef, useState } from 'react'
 import { api, noteFailure } from '../../../lib/api.ts'
 import { paths } from '../../../lib/paths.ts'
-import { readRows } from '../../../live/offline/message-store.ts'
-import { readOutbox } from '../../../live/offline/stored-outbox.ts'
-import { countUnsentInTabs } from '../../../live/outbox/unsent-locks.ts'
 import { visitNext } from '../../../live/sign-out/other-origins.ts'
 import { signOut, signOutOnVisit } from '../../../live/sign-out/sign-out.ts'
-import { draftKeysOf, isNeeded, type Question } from './question.ts'
+import { isNeeded, type Question, readUnsent } from './question.ts'
 import { SignOutDialog } from './sign-out-dialog.tsx'
 
 const sessionTimeoutMs = 5_000
-
-async function readUnsent(person: string): Promise<Pick<Question, 'unsent' | 'hasDrafts'>> {
-  const [outbox, answers] = await Promise.all([
-    readOutbox(person),
-    readRows<{ id: string }>(person, 'answer'),
-  ])
-  const ids = [...outbox.sends.map(({ send }) => send), ...(answers ?? [])].map(({ id }) => id)
-  return { unsent: await countUnsentInTabs(ids), hasDrafts: draftKeysOf(outbox).length > 0 }
-}
 
 /** @returns the question, if drafts or unsent messages need one */
 async function continueSignOut(): Promise<Question | null> {

@@ -55,7 +55,7 @@ export function ComposerTools(props: ComposerToolsProps) {
       )}
       {files.input}
       {camera.input}
-      <VoiceButton draftKey={props.draftKey} onSend={props.sendFile} />
+      <VoiceButton key={props.draftKey} onSend={props.sendFile} onAttach={(file) => props.attach([file])} />
     </>
   )
 }

@@ -12,7 +12,7 @@ import { useIsPhone, useIsTouch } from '../../../components/hooks/use-media.ts'
 import { toneOf } from '../../../live/alarms/alarm.ts'
 import { typingMs } from '../../../live/live-state.ts'
 import type { Urgency } from '../../../live/outbox/draft.ts'
-import { MessageQuote, Quote } from '../messages/quote.tsx'
+import { MessageQuote } from '../messages/quote.tsx'
 import { useAlarmSlots } from '../slots/alarm-slots.ts'
 import css from './composer.module.css'
 import { ComposerItems } from './composer-tools.tsx'
@@ -21,7 +21,7 @@ import { WritingAids } from './writing-aids.tsx'
 export type ComposerMode =
   | { kind: 'new' }
   | { kind: 'reply'; message: MessageRef }
-  | { kind: 'edit'; message: MessageRef; text: string; isAlarm: boolean }
+  | { kind: 'edit'; message: MessageRef; isAlarm: boolean }
 
 interface ComposerProps {
   /** ID of the channel, whose members can be mentioned. */
@@ -35,6 +35,10 @@ interface ComposerProps {
   autoFocus: boolean
   /** What goes with the next message; null: nothing. */
   attached: ReactNode
+  /** Whether it is a message even without text. */
+  hasContent: boolean
+  /** Why it cannot be sent now. */
+  obstacle: string | undefined
   /** The buttons beside the field, given a function that inserts text at the caret. */
   tools: (insert: (text: string) => void) => ReactNode
   onText: (text: string) => void
@@ -60,7 +64,7 @@ function Context({ channel, mode, onCancel }: { channel: string; mode: ComposerM
           heading={(author) => t`Reply to ${{ author }}`}
         />
       ) : (
-        <Quote quoted={{ author: t`Edit your message`, text: mode.text }} />
+        <MessageQuote channel={channel} message={mode.message} heading={() => t`Edit your message`} />
       )}
       <IconButton
         icon={<TimesIcon />}
@@ -81,7 +85,7 @@ export function Composer(props: ComposerProps) {
   const excessBytes = bytes - limits.bodyBytes
   const isTooLong = excessBytes > 0
   const hasFiles = props.attached !== null && mode.kind !== 'edit'
-  const maySend = (text.trim() !== '' || hasFiles) && !isTooLong
+  const maySend = (text.trim() !== '' || props.hasContent) && !isTooLong && props.obstacle === undefined
 
   const send = () => {
     if (!maySend) return
@@ -181,6 +185,11 @@ export function Composer(props: ComposerProps) {
             onClick={send}
           />
         </div>
+        {props.obstacle && (
+          <p className={css.tooLong} role="status">
+            {props.obstacle}
+          </p>
+        )}
         {isTooLong && (
           <p className={css.tooLong} role="alert">
             {plural(excessBytes, {

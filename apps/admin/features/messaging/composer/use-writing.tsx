@@ -8,21 +8,22 @@ import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 /** Writing below a list of messages, for a channel and for a thread: the composer, the actions on messages, and their dialogs. */
 import { isAccessNotice } from '@holdfast/api/contract/permissions/messages'
-import { withdrawnText } from '@holdfast/api/contract/protocol'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { lazy, useCallback, useEffect, useMemo, useRef, useState } from 'react'
+import { lazy, useCallback, useEffect, useMemo, useReducer, useRef, useState } from 'react'
+import { useShallow } from 'zustand/shallow'
 import { Confirm } from '../../../components/chat/confirm.tsx'
 import css from '../../../components/chat/messages.module.css'
 import { OnDemand } from '../../../components/failures/on-demand.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
-import { failureOf } from '../../../lib/errors.ts'
 import { channelTitle } from '../../../live/channels/channel-looks.tsx'
 import { noneWaiting, type WaitingMessage } from '../../../live/live-state.ts'
-import type { SavedDraft } from '../../../live/outbox/draft.ts'
+import { emptyDraft, type SavedDraft } from '../../../live/outbox/draft.ts'
+import { outboxOperationsMax } from '../../../live/outbox/outbox.ts'
+import { useOutbox } from '../../../live/outbox/use-outbox.ts'
 import { useMessaging } from '../../../live/use-messaging.tsx'
 import { DropPlace } from '../../files/attachments/drop-place.tsx'
-import { UploadList, useUploads } from '../../files/attachments/upload-list.tsx'
+import { UploadList } from '../../files/attachments/upload-list.tsx'
 import type { AnyMessage } from '../messages/queued.tsx'
 import { Composer, type ComposerMode } from './composer.tsx'
 import { ComposerTools } from './composer-tools.tsx'
@@ -33,7 +34,10 @@ const FileViewer = lazy(async () => ({
 
 const noOptions = { urgency: undefined, alsoToChannel: undefined, reply: undefined }
 
-type Edit = Extract<ComposerMode, { kind: 'edit' }>
+type Changeable = AnyMessage & Pick<Entry, 'files' | 'priority'> & Pick<WaitingMessage, 'unsent'>
+
+/** A correction is as urgent as its message. */
+const isUrgent = ({ priority, data }: Changeable): boolean => isTimeCritical({ priority, ...data })
 
 interface WritingOptions {
   channel: ChannelState
@@ -52,47 +56,55 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
   const place = thread?.place ?? id
   const messaging = useMessaging()
   const toasts = useToasts()
-  const [draft, setDraft] = useState(messaging.draft(place))
-  /** The last choice of Reply or Edit. A reply's message is in the draft, which outlasts this component. */
-  const [chosen, setChosen] = useState<Edit | { kind: 'reply' } | null>(null)
-  /** The text of an edit; the draft waits meanwhile. */
-  const [changed, setChanged] = useState('')
-  const [removing, setRemoving] = useState<(AnyMessage & Pick<Entry, 'files'>) | null>(null)
+  const { outbox } = messaging
+  const draft = useOutbox(({ drafts }) => drafts[place] ?? emptyDraft)
+  const attached = useOutbox(
+    useShallow(({ attachments }) => (draft.files ?? []).flatMap((key) => attachments[key] ?? [])),
+  )
+  const isFull = useOutbox(({ operations }) => operations.length >= outboxOperationsMax)
+  /** Counts the choices of Reply and Edit. */
+  const [choices, choose] = useReducer((count: number) => count + 1, 0)
+  const [removing, setRemoving] = useState<Changeable | null>(null)
   const [opened, setOpened] = useState<(FileView & { seq: number | undefined }) | null>(null)
   const input = useRef<HTMLTextAreaElement>(null)
 
   useEffect(() => {
-    if (chosen !== null) input.current?.focus()
-  }, [chosen])
+    if (choices > 0) input.current?.focus()
+  }, [choices])
 
   const onDraft = useCallback(
-    (change: Partial<SavedDraft>) => {
-      const next = { ...messaging.draft(place), ...change }
-      setDraft(next)
-      messaging.keepDraft(place, next)
-    },
-    [messaging, place],
+    (change: Partial<SavedDraft>) => outbox.changeDraft(place, change),
+    [outbox, place],
   )
+  const { edit } = draft
   const urgency = draft.urgency ?? { priority: 'normal' }
   const drafting: ComposerMode =
     draft.reply === undefined ? { kind: 'new' } : { kind: 'reply', message: draft.reply }
-  const mode = chosen?.kind === 'edit' ? chosen : drafting
+  const mode: ComposerMode = edit
+    ? { kind: 'edit', message: refOf(edit.message), isAlarm: edit.isAlarm }
+    : drafting
   const actions = useMemo(
     () => ({
       reply: (entry: AnyMessage) => {
-        onDraft({ reply: refOf(entry) })
-        setChosen({ kind: 'reply' })
+        onDraft({ reply: refOf(entry), edit: undefined })
+        choose()
       },
-      edit: (entry: AnyMessage) => {
+      edit: (entry: Changeable) => {
+        const { from, id, seq, body, data } = entry
+        const withoutCaption = fileNames(entry.unsent?.attachments ?? entry.files ?? [])
         // The node keeps a forward's quote.
-        const text = entry.data?.forwarded ? ownText(entry.body) : entry.body
-        setChosen({
-          kind: 'edit',
-          message: refOf(entry),
-          text,
-          isAlarm: entry.data?.ack !== undefined,
+        const text = data?.forwarded ? ownText(body) : body === withoutCaption ? '' : body
+        const message = { from, id, ...(seq !== undefined && { seq }) }
+        onDraft({
+          edit: {
+            message,
+            text,
+            withoutCaption,
+            isAlarm: data?.ack !== undefined,
+            isUrgent: isUrgent(entry),
+          },
         })
-        setChanged(text)
+        choose()
       },
       remove: setRemoving,
       open: (file: FileView, seq?: number) => setOpened({ ...file, seq }),
@@ -100,10 +112,9 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
     }),
     [jump, onDraft],
   )
-  const attached = useUploads(messaging.uploads, place)
   const attach = (files: File[]) => {
-    const room = limits.messageFiles - attached.length
-    messaging.uploads.add(place, files.slice(0, room))
+    const room = limits.messageFiles - (outbox.draft(place).files?.length ?? 0)
+    outbox.attachToDraft(place, files.slice(0, room))
     if (files.length > room)
       toasts.info(
         t`A message can have at most ${{ limit: limits.messageFiles }} files`,
@@ -121,50 +132,45 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
       each.kind !== 'text' || queuedRevision(queue, each)?.kind === 'delete' ? { ...each, files: [] } : each,
     )
   }
-  const told = {
-    // The message itself shows that the change is queued.
-    onWait: () => {},
-    onRefused: (error: Error) => {
-      if (error.message !== withdrawnText) toasts.failure(failureOf(error))
-    },
-  }
-  const change = async (edited: Edit, text: string) => {
-    try {
-      await messaging.edit(id, edited.message, text, told)
-    } catch (error) {
-      toasts.failure(failureOf(error))
-      // Nothing that was typed is lost by a refusal.
-      setChosen(edited)
-      setChanged(text)
-    }
-  }
   const reply = draft.reply ?? thread?.root ?? null
   const threadOnly = thread !== undefined && !draft.alsoToChannel && !isTimeCritical(urgency)
   const send = (text: string) => {
-    setChosen(null)
-    if (mode.kind === 'edit') {
-      void change(mode, text)
+    if (edit) {
+      const body = text.trim() === '' ? edit.withoutCaption : text
+      outbox.change({ channel: id, ...edit.message }, { t: 'edit', body }, { isUrgent: edit.isUrgent })
+      onDraft({ edit: undefined })
       return
     }
     const body = text.trim() === '' ? fileNames(attached) : text
-    messaging.send(id, { body, ...urgency, reply, threadOnly, place })
-    onDraft({ ...noOptions, text: '' })
+    messaging.send(id, { body, ...urgency, reply, threadOnly, files: draft.files })
+    onDraft({ ...noOptions, text: '', files: undefined })
     onSent?.()
   }
   const sendFile = (file: File) => {
-    const own = `${place} single`
-    messaging.uploads.add(own, [file])
     // The Alarm control was set for the typed text too.
     const text = isTimeCritical(urgency) && draft.text.trim() !== '' ? draft.text : null
     messaging.send(id, {
-      body: text ?? fileNames(messaging.uploads.at(own)),
+      body: text ?? file.name,
       ...urgency,
       reply,
       threadOnly,
-      place: own,
+      files: [outbox.attach(file)],
     })
     onDraft({ ...noOptions, ...(text !== null && { text: '' }) })
     onSent?.()
+  }
+  const remove = async (message: Changeable) => {
+    const unsent = message.from === outbox.person ? outbox.find(message.id) : undefined
+    if (unsent && !unsent.isAtSite) messaging.withdraw(message.id)
+    else outbox.change(message, { t: 'delete' }, { isUrgent: isUrgent(message) })
+  }
+  const obstacle = (): string | undefined => {
+    // Nothing keeps the text of an alarm back.
+    if (edit || isTimeCritical(urgency)) return undefined
+    if (attached.some(({ failure }) => failure !== null)) return t`Remove the refused file, or try it again.`
+    return isFull
+      ? t`Too many messages are waiting on this device. Send more when the connection is restored.`
+      : undefined
   }
   const editLast = () => {
     const waiting = messaging.state.waiting.get(id) ?? noneWaiting
@@ -192,21 +198,21 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
         <Composer
           channel={id}
           label={thread ? t`Reply in thread` : t`Message ${{ channel: title }}`}
-          text={mode.kind === 'edit' ? changed : draft.text}
+          text={edit?.text ?? draft.text}
           urgency={draft.urgency}
           onUrgency={(next) => onDraft({ urgency: next })}
           mode={mode}
           inputRef={input}
           autoFocus={autoFocus}
-          attached={
-            attached.length === 0 ? null : <UploadList uploads={messaging.uploads} place={place} isDraft />
-          }
+          attached={attached.length === 0 ? null : <UploadList files={attached} isDraft />}
+          hasContent={edit ? edit.withoutCaption !== '' : attached.length > 0}
+          obstacle={obstacle()}
           tools={(insert) => (
             <ComposerTools draftKey={place} insert={insert} attach={attach} sendFile={sendFile} />
           )}
-          onText={mode.kind === 'edit' ? setChanged : (text) => onDraft({ text })}
+          onText={(text) => onDraft(edit ? { edit: { ...edit, text } } : { text })}
           onSend={send}
-          onCancelMode={() => (mode.kind === 'edit' ? setChosen(null) : onDraft({ reply: undefined }))}
+          onCancelMode={() => onDraft(edit ? { edit: undefined } : { reply: undefined })}
           onEditLast={editLast}
           onTyping={() => messaging.typing(id)}
         />
@@ -245,7 +251,7 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
             isDanger
             title={removing.seq === undefined ? t`Withdraw this message?` : t`Delete this message?`}
             confirm={removing.seq === undefined ? t`Withdraw` : t`Delete`}
-            run={() => messaging.remove(id, refOf(removing), told)}
+            run={() => remove(removing)}
             onClose={() => {
               setRemoving(null)
               input.current?.focus()

@@ -16,7 +16,6 @@ import { unreadLineOf } from '../../../live/channels/preferences.ts'
 import { useMembers, useReceipts } from '../../../live/channels/use-members.ts'
 import { useUnreadMark } from '../../../live/channels/use-preferences.ts'
 import { noneWaiting } from '../../../live/live-state.ts'
-import { noSends } from '../../../live/outbox/sends.ts'
 import { useAuthors, usePerson } from '../../../live/people/people.ts'
 import { useAuthorOf } from '../../../live/people/use-authors.tsx'
 import { usePeerPresence } from '../../../live/presence/use-presence.ts'
@@ -52,7 +51,6 @@ export const ConversationView = memo(function ConversationView(props: Conversati
   const toasts = useToasts()
   const me = useLive((state) => state.me?.id ?? '')
   const conversation = useLive((state) => state.conversations.get(id))
-  const sends = useLive((state) => state.sends.get(id) ?? noSends)
   const waiting = useLive((state) => state.waiting.get(id) ?? noneWaiting)
   const presence = usePeerPresence(channel.peer?.id)
   const authorOf = useAuthorOf()
@@ -77,7 +75,7 @@ export const ConversationView = memo(function ConversationView(props: Conversati
   const isLoaded = conversation !== undefined
   const isStored = conversation?.isOffline === true
   const isDisconnected = useLive(({ link }) => link.state === 'waiting' || link.state === 'stopped')
-  const isAwaited = isStored && !isDisconnected && conversation.entries.length + sends.length === 0
+  const isAwaited = isStored && !isDisconnected && conversation.entries.length + waiting.length === 0
   /** New messages above the viewport that the user passed unseen. */
   const [skipped, setSkipped] = useState<{ after: number; count: number } | null>(null)
   // When the node's page replaces the stored one, the timeline begins again at the node's unread line, if there is one.
@@ -192,8 +190,6 @@ export const ConversationView = memo(function ConversationView(props: Conversati
         messaging.reading.markAllRead(id)
         setSkipped(null)
       },
-      onRetry: (pending) => messaging.retry(id, pending),
-      onDiscard: (pendingId) => messaging.cancel(id, pendingId),
     }),
     [messaging, id, onJump, tried, noteShown, skipped],
   )
@@ -234,7 +230,6 @@ export const ConversationView = memo(function ConversationView(props: Conversati
           channel={id}
           isAttended={isAttended}
           conversation={conversation}
-          sends={sends}
           waiting={waiting}
           me={me}
           authorOf={authorOf}

@@ -1,17 +1,12 @@
 'use client'
-import { refOf, withQueuedPins } from '@holdfast/api/client/queued'
+import { withQueuedPins } from '@holdfast/api/client/queued'
 import type { ChannelState } from '@holdfast/api/contract/frames'
-import { withdrawnText } from '@holdfast/api/contract/protocol'
 import { plural, t } from '@lingui/core/macro'
 import { ThumbtackIcon } from '@patternfly/react-icons/dist/esm/icons/thumbtack-icon'
-import { useMutation } from '@tanstack/react-query'
 import { IconButton } from '../../../components/chat/icon-button.tsx'
 import { MenuItem } from '../../../components/chat/menu.tsx'
 import css from '../../../components/chat/messages.module.css'
 import { Popup } from '../../../components/chat/popup.tsx'
-import { useToasts } from '../../../components/notice/toasts.tsx'
-import { trpc } from '../../../lib/api.ts'
-import { failureOf } from '../../../lib/errors.ts'
 import { noneWaiting } from '../../../live/live-state.ts'
 import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
 import { type AnyMessage, useQueuedPin } from './queued.tsx'
@@ -32,21 +27,13 @@ export function PinnedMark({ channel, seq }: { channel: string; seq: number }) {
 export function PinItem({ entry }: { entry: AnyMessage }) {
   const { channel, seq = 0 } = entry
   const messaging = useMessaging()
-  const toasts = useToasts()
   const mayPin = useLive((state) => state.channels.get(channel)?.mayPin === true)
   const isStoredPin = useLive((state) => state.channels.get(channel)?.pins?.includes(seq) === true)
   const isPinned = useQueuedPin(entry) ?? isStoredPin
-  const { mutateAsync: fallback } = useMutation(trpc.messages.pin.mutationOptions())
-  const onRefused = (error: Error) => {
-    if (error.message !== withdrawnText) toasts.failure(failureOf(error))
-  }
-  const toggle = () =>
-    messaging
-      .pin({ channel, message: refOf(entry), pinned: !isPinned }, { fallback, onRefused })
-      .catch(onRefused)
+  const toggle = () => messaging.outbox.change(entry, { t: 'pin', pinned: !isPinned })
   if (!mayPin) return null
   return (
-    <MenuItem icon={<ThumbtackIcon />} onSelect={() => void toggle()}>
+    <MenuItem icon={<ThumbtackIcon />} onSelect={toggle}>
       {isPinned ? t`Unpin` : t`Pin`}
     </MenuItem>
   )

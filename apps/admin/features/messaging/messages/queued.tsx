@@ -1,11 +1,12 @@
 'use client'
-/** Shows the operations that are queued at an edge node as if the core had applied them, and says that it has not. */
-import { type Identified, queuedPin, queuedRevision } from '@holdfast/api/client/queued'
+/** Shows the operations that are queued in the outbox or at an edge node as if they were applied, and says that they are not. */
+import { actsOn, type Identified, queuedPin, queuedRevision } from '@holdfast/api/client/queued'
 import { editedData, type MessageData } from '@holdfast/api/contract/message-data'
 import { t } from '@lingui/core/macro'
 import css from '../../../components/chat/messages.module.css'
 import { noneWaiting } from '../../../live/live-state.ts'
-import { useLive } from '../../../live/use-messaging.tsx'
+import type { UnsentOperation } from '../../../live/outbox/operation.ts'
+import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
 
 /** A stored or queued message. */
 export type AnyMessage = Identified & { channel: string; body: string; deleted?: true; data?: MessageData }
@@ -27,16 +28,35 @@ export function useRevised<T extends AnyMessage | null | undefined>(message: T):
   return { ...message, body: revision.body, data, ...(revision.kind === 'delete' && { deleted: true }) }
 }
 
-export function QueuedLabels({ message }: { message: AnyMessage }) {
-  const kind = useRevision(message)?.kind
-  const isPinned = useQueuedPin(message)
-  if (kind === 'delete') return <span className={css.edited}>{t`(deletion queued)`}</span>
+/** Lets an operation that waits for an earlier message's files pass them. */
+export function SendNow({ unsent }: { unsent: UnsentOperation | undefined }) {
+  const { outbox } = useMessaging()
+  const isConnected = useLive(({ link }) => link.state === 'live')
+  if (unsent?.turn !== 'held' || !isConnected) return null
   return (
-    <>
-      {kind === 'edit' && <span className={css.edited}> {t`(edit queued)`} </span>}
-      {isPinned !== undefined && (
-        <span className={css.edited}> {isPinned ? t`(pin queued)` : t`(unpin queued)`} </span>
-      )}
-    </>
+    <button type="button" className="hf-link" onClick={() => outbox.letPass(unsent)}>{t`Send now`}</button>
+  )
+}
+
+export function QueuedLabels({ message }: { message: AnyMessage }) {
+  const queue = useLive((state) => state.waiting.get(message.channel) ?? noneWaiting).filter(
+    (each) => each.kind !== 'text' && each.unsent?.turn !== 'stored' && actsOn(each, message),
+  )
+  const kind = queuedRevision(queue, message)?.kind
+  const isPinned = queuedPin(queue, message)
+  const labels =
+    kind === 'delete'
+      ? [t`(deletion queued)`]
+      : [
+          kind === 'edit' && t`(edit queued)`,
+          isPinned !== undefined && (isPinned ? t`(pin queued)` : t`(unpin queued)`),
+          queue.some((each) => each.kind === 'reaction' && each.unsent) && t`(reaction queued)`,
+        ].filter(Boolean)
+  if (labels.length === 0) return null
+  return (
+    <span className={css.edited}>
+      {' '}
+      {labels.join(' ')} <SendNow unsent={queue.at(-1)?.unsent} />
+    </span>
   )
 }

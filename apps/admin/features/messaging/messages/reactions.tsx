@@ -1,11 +1,9 @@
 'use client'
-import { actsOn, refOf, targetFields } from '@holdfast/api/client/queued'
+import { actsOn } from '@holdfast/api/client/queued'
 import { type Reaction, withReaction } from '@holdfast/api/contract/reactions'
 import { plural, t } from '@lingui/core/macro'
 import { type ComponentProps, useId, useState } from 'react'
 import { Tooltip } from '../../../components/chat/tooltip.tsx'
-import { useToasts } from '../../../components/notice/toasts.tsx'
-import { failureOf } from '../../../lib/errors.ts'
 import { formatList } from '../../../lib/format.ts'
 import { useAuthorOf } from '../../../live/people/use-authors.tsx'
 import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
@@ -29,24 +27,11 @@ export function useReactions(message: ReactionsProps['entry']) {
     .filter((each) => each.kind === 'reaction' && actsOn(each, message))
     .reduce(withReaction, message.reactions ?? [])
   const messaging = useMessaging()
-  const toasts = useToasts()
   const me = useLive((state) => state.me?.id ?? '')
   const isArchived = useLive((state) => state.channels.get(channel)?.archived === true)
   const isMine = (emoji: string) => reactions.some((each) => each.emoji === emoji && each.people.includes(me))
-  const onRefused = (error: Error) => toasts.failure(failureOf(error))
   const toggle = (emoji: string) =>
-    void messaging
-      .perform(
-        {
-          t: 'react',
-          channel,
-          ...targetFields(refOf(message)),
-          emoji,
-          ...(isMine(emoji) && { remove: true }),
-        },
-        { onWait: () => {}, onRefused },
-      )
-      .catch(onRefused)
+    messaging.outbox.change(message, { t: 'react', emoji, ...(isMine(emoji) && { remove: true }) })
   return { reactions, isMine, toggle: isArchived ? null : toggle }
 }
 

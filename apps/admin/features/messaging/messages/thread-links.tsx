@@ -75,15 +75,7 @@ function countIn(state: LiveState, root: Entry): number {
   const entries = state.conversations.get(root.channel)?.entries
   if (entries === undefined || root.target !== undefined) return 0
   const queue = state.waiting.get(root.channel) ?? noneWaiting
-  const unsent = state.sends
-    .get(root.channel)
-    ?.filter(
-      ({ reply, threadOnly, isKept, failure }) =>
-        threadOnly && !isKept && failure === null && reply === root.seq,
-    )
-  return (
-    (summaryIn(state, root)?.replies ?? 0) + (unsent?.length ?? 0) + queuedReplyCount(entries, root, queue)
-  )
+  return (summaryIn(state, root)?.replies ?? 0) + queuedReplyCount(entries, root, queue)
 }
 
 interface ThreadLinkProps {

@@ -1,5 +1,5 @@
 'use client'
-import { type Identified, isSameMessage, type MessageRef } from '@holdfast/api/client/queued'
+import type { MessageRef } from '@holdfast/api/client/queued'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { plural, t } from '@lingui/core/macro'
 import { type KeyboardEvent, memo, useEffect, useLayoutEffect, useMemo, useState } from 'react'
@@ -7,15 +7,14 @@ import shared from '../../../components/chat/messages.module.css'
 import { nodeNow } from '../../../lib/clock.ts'
 import { isQueuedInThread, isThreadOnly } from '../../../live/channels/reply-counts.ts'
 import type { WaitingMessage as Queued } from '../../../live/live-state.ts'
-import { noSends } from '../../../live/outbox/sends.ts'
 import { useAuthorOf } from '../../../live/people/use-authors.tsx'
-import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
+import { useLive } from '../../../live/use-messaging.tsx'
 import type { MessageActions } from '../messages/message-actions.ts'
 import { repliesText } from '../messages/thread-links.tsx'
 import { dayKey, timeline } from '../messages/timeline.ts'
 import { dayTitle } from '../messages/when.ts'
 import { Message } from '../timeline/message.tsx'
-import { PendingMessage, WaitingMessage } from '../timeline/pending-message.tsx'
+import { WaitingMessage } from '../timeline/pending-message.tsx'
 import { useAnchoredScroll } from '../timeline/use-anchored-scroll.ts'
 import { liveCount, type Thread } from './thread.ts'
 import css from './thread-panel.module.css'
@@ -49,22 +48,6 @@ function onKeyDown({ key, target, currentTarget, nativeEvent }: KeyboardEvent<HT
   articles[index + step]?.focus()
 }
 
-/** The user's own replies that are neither stored nor queued at the site yet. */
-function useUnsentReplies(channel: string, me: string, { rootRef, root, replies, queued }: ThreadMessages) {
-  const sends = useLive((state) => state.sends.get(channel) ?? noSends)
-  return useMemo(() => {
-    const listed: Identified[] = [...(root ? [root] : []), ...replies, ...queued]
-    const isListed = (message: MessageRef) =>
-      listed.some((each) =>
-        typeof message === 'number' ? each.seq === message : isSameMessage(each, message),
-      )
-    return sends.filter(
-      ({ id, reply }) =>
-        reply !== null && (reply === rootRef || isListed(reply)) && !isListed({ from: me, id }),
-    )
-  }, [sends, me, rootRef, root, replies, queued])
-}
-
 /** The first figure is that of the link below the root. The thread also lists the quoted replies, for context. */
 function countText({ replies, queued, olderCount, olderThreadOnly }: ThreadMessages): string {
   const total = olderCount + liveCount(replies) + queued.length
@@ -89,10 +72,8 @@ export const ThreadList = memo(function ThreadList({
   onOlder,
 }: ThreadListProps) {
   const { root, replies, queued, hasOlder } = messages
-  const messaging = useMessaging()
   const authorOf = useAuthorOf()
   const me = useLive((state) => state.me?.id ?? '')
-  const unsent = useUnsentReplies(channel, me, messages)
   const [active, setActive] = useState<number | null>(null)
   const all = useMemo(() => ({ ...actions, activate: setActive }), [actions])
   const oldest = replies[0]?.seq ?? 0
@@ -100,7 +81,7 @@ export const ThreadList = memo(function ThreadList({
   const beginAt = `[data-seq="${jumpTo}"]`
   const markShown = useMarkShown(channel, replies)
   const { scroller, onScroll, toEnd, toElement } = useAnchoredScroll({
-    content: useMemo(() => [messages, unsent], [messages, unsent]),
+    content: messages,
     isAtHead: true,
     beginAt,
     onView: ({ shown }) => markShown(isSeeking ? [] : shown),
@@ -113,7 +94,7 @@ export const ThreadList = memo(function ThreadList({
     const element = isSeeking ? null : scroller.current?.querySelector(beginAt)
     if (element) toElement(element)
   }, [isSeeking, beginAt, scroller, toElement])
-  const newestUnsent = unsent.at(-1)?.id
+  const newestUnsent = queued.findLast(({ unsent }) => unsent)?.id
   useLayoutEffect(() => {
     if (newestUnsent !== undefined) toEnd()
   }, [newestUnsent, toEnd])
@@ -164,15 +145,6 @@ export const ThreadList = memo(function ThreadList({
         return isNewDay && day(item.at, item.key)
       })}
       {queued.map((entry) => row(entry))}
-      {unsent.map((send) => (
-        <PendingMessage
-          key={send.id}
-          send={send}
-          author={authorOf(me)}
-          onRetry={() => messaging.retry(channel, send)}
-          onDiscard={() => messaging.cancel(channel, send.id)}
-        />
-      ))}
     </div>
   )
 })

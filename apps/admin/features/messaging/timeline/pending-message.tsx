@@ -5,15 +5,15 @@ import { Trans } from '@lingui/react/macro'
 import css from '../../../components/chat/messages.module.css'
 import { useLongPressFocus } from '../../../components/chat/use-long-press.ts'
 import { isAlarmMessage } from '../../../live/alarms/alarm.ts'
-import type { WaitingMessage as Waiting } from '../../../live/live-state.ts'
-import type { PendingSend } from '../../../live/outbox/sends.ts'
+import type { UnsentOperation, WaitingMessage as Waiting } from '../../../live/outbox/operation.ts'
+import { useOutbox } from '../../../live/outbox/use-outbox.ts'
 import { type Author, AuthorDisc } from '../../../live/people/author.tsx'
 import { useEntryText } from '../../../live/use-entry-text.ts'
 import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
 import { MessageFiles } from '../../files/attachments/message-files.tsx'
-import { UploadList, useUploads } from '../../files/attachments/upload-list.tsx'
+import { UploadList } from '../../files/attachments/upload-list.tsx'
 import type { MessageActions } from '../messages/message-actions.ts'
-import { type AnyMessage, QueuedLabels, useRevised } from '../messages/queued.tsx'
+import { type AnyMessage, QueuedLabels, SendNow, useRevised } from '../messages/queued.tsx'
 import { ReplyQuote } from '../messages/quote.tsx'
 import { ReactionBar } from '../messages/reactions.tsx'
 import { useAlarmSlots } from '../slots/alarm-slots.ts'
@@ -22,69 +22,53 @@ import { PriorityLabel } from './message.tsx'
 import { MessageBody } from './message-body.tsx'
 import { MessageTools } from './tools.tsx'
 
-const waitsOnDevice = t`Queued on this device until the connection is restored`
-/** Where a message is that the node keeps. */
-const useWaitsHere = () =>
-  useLive((state) => state.coreLink?.refused) === undefined
-    ? t`Queued at this site until the link is restored`
-    : t`Queued at this site until an administrator transfers it to the core`
-
-interface PendingMessageProps {
-  send: PendingSend
-  author: Author
-  onRetry: () => void
-  onDiscard: () => void
+function AtSite() {
+  const isRefused = useLive((state) => state.coreLink?.refused !== undefined)
+  return (
+    <span className={css.subtle}>
+      {isRefused
+        ? t`Queued at this site until an administrator transfers it to the core`
+        : t`Queued at this site until the link is restored`}
+    </span>
+  )
 }
 
-/** A message that the node has not acknowledged: on its way, or refused and why. */
-export function PendingMessage({ send, author, onRetry, onDiscard }: PendingMessageProps) {
-  const { AckRequested } = useAlarmSlots()
-  const { uploads } = useMessaging()
-  const files = useUploads(uploads, send.id)
-  const isUploading = files.some((file) => file.id === null)
-  const isFailed = send.failure !== null
+function progressText({ turn, attachments, isSpooled, delay }: UnsentOperation): string {
+  if (turn === 'uploading') return t`Waiting for files to upload…`
+  if (turn === 'held') return t`Waiting for an earlier message’s files…`
+  if (isSpooled) return t`Ringing, but not yet stored`
+  return turn === 'due' && attachments.length > 0 ? (delay ?? t`Copying files…`) : t`Sending…`
+}
+
+/** How far a message of this browser has come, and what its sender can do. */
+function UnsentStatus({ unsent }: { unsent: UnsentOperation }) {
+  const { frame, failure, attachments, turn } = unsent
+  const messaging = useMessaging()
   const isConnected = useLive((state) => state.link.state === 'live')
-  const waitsHere = useWaitsHere()
-  const hasFiles = files.length > 0 && send.isKept !== true && !send.isSpooled
-  const sending = hasFiles ? (send.delay ?? t`Copying files…`) : t`Sending…`
-  const onItsWay = send.isSpooled ? t`Ringing, but not yet stored` : sending
-  const place = send.isKept === true ? waitsHere : isConnected ? onItsWay : waitsOnDevice
+  const isSaved = useOutbox(({ status }) => status !== 'failed')
+  const button = (label: string, onClick: () => void) => (
+    <button type="button" className="hf-link" onClick={onClick}>
+      {label}
+    </button>
+  )
+  const withdraw = () => messaging.withdraw(frame.id)
+  if (failure)
+    return (
+      <div className={css.failed} role="alert">
+        <Trans>Not sent.</Trans> {failure.code !== 'upload' && failure.text}
+        {button(t`Send again`, () => messaging.outbox.retry(frame.id))}
+        {button(t`Discard`, withdraw)}
+      </div>
+    )
+  if (unsent.isAtSite) return <AtSite />
+  const offline = isSaved
+    ? t`Queued on this device until the connection is restored`
+    : t`Queued in this tab until the connection is restored`
   return (
-    <div className={`${css.message} ${css.opens}`}>
-      <div className={css.gutter}>
-        <AuthorDisc author={author} />
-      </div>
-      <div>
-        <PriorityLabel priority={send.priority} />
-        <div className={isFailed ? undefined : css.pending}>
-          {send.body !== fileNames(files) && (
-            <MessageBody text={send.body} data={send.format && { format: send.format }} />
-          )}
-        </div>
-        {send.ack && <AckRequested />}
-        <UploadList uploads={uploads} place={send.id} isDraft={false} />
-        {isFailed ? (
-          <div className={css.failed} role="alert">
-            <Trans>Not sent.</Trans> {send.failure}
-            <button type="button" className="hf-link" onClick={onRetry}>
-              <Trans>Send again</Trans>
-            </button>
-            <button type="button" className="hf-link" onClick={onDiscard}>
-              <Trans>Discard</Trans>
-            </button>
-          </div>
-        ) : (
-          <span className={css.subtle}>
-            {isUploading ? t`Waiting for files to upload…` : place}{' '}
-            {hasFiles && (
-              <button type="button" className="hf-link" onClick={onDiscard}>
-                <Trans>Cancel</Trans>
-              </button>
-            )}
-          </span>
-        )}
-      </div>
-    </div>
+    <span className={css.subtle}>
+      {isConnected ? progressText(unsent) : offline} <SendNow unsent={unsent} />{' '}
+      {attachments.length > 0 && turn !== 'stored' && !unsent.isSpooled && button(t`Cancel`, withdraw)}
+    </span>
   )
 }
 
@@ -96,15 +80,24 @@ interface WaitingMessageProps {
   actions: MessageActions
 }
 
-/** A message that is queued at this site. */
+/** A message that is queued in this browser or at this site. */
 export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }: WaitingMessageProps) {
-  const { files = [] } = queued
-  const { MessageAlarm } = useAlarmSlots()
-  const waitsHere = useWaitsHere()
+  const { files = [], unsent } = queued
+  const { MessageAlarm, AckRequested } = useAlarmSlots()
   const entry = useRevised<Waiting & AnyMessage>(queued)
   const longPress = useLongPressFocus()
   const text = useEntryText(entry.body, entry)
   const answered = entry.queued ?? entry.target
+  const isAlarm = unsent === undefined && isAlarmMessage(entry)
+  const isOpen = !entry.deleted && !unsent?.failure
+  const body = (
+    <div className={isAlarm || unsent?.failure ? undefined : css.pending}>
+      {!isAlarm && <PriorityLabel priority={entry.priority} />}
+      {entry.body !== fileNames(unsent?.attachments ?? files) && (
+        <MessageBody text={text} data={unsent ? entry.data?.format && { format: 'markdown' } : entry.data} />
+      )}
+    </div>
+  )
   return (
     <div
       className={`${css.message} ${css.opens}`}
@@ -116,10 +109,12 @@ export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }
         <AuthorDisc author={author} />
       </div>
       <div>
-        <header className={css.heading}>
-          <strong dir="auto">{author.displayName}</strong>
-          {mine && <span className={css.subtle}>{t`you`}</span>}
-        </header>
+        {unsent === undefined && (
+          <header className={css.heading}>
+            <strong dir="auto">{author.displayName}</strong>
+            {mine && <span className={css.subtle}>{t`you`}</span>}
+          </header>
+        )}
         {entry.deleted ? (
           <p className={css.tombstone}>
             <Trans>This message was deleted.</Trans>
@@ -129,19 +124,24 @@ export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }
             {answered !== undefined && (
               <ReplyQuote channel={entry.channel} message={answered} onJump={actions.jump} />
             )}
-            <MessageAlarm entry={entry} tabIndex={0}>
-              <div className={isAlarmMessage(entry) ? undefined : css.pending}>
-                {!isAlarmMessage(entry) && <PriorityLabel priority={entry.priority} />}
-                {entry.body !== fileNames(files) && <MessageBody text={text} data={entry.data} />}
-              </div>
-              {files.length > 0 && <MessageFiles files={files} tabIndex={0} onOpen={actions.open} />}
-            </MessageAlarm>
+            {unsent ? (
+              <>
+                {body}
+                {entry.data?.ack && <AckRequested />}
+                <UploadList files={unsent.attachments} isDraft={false} />
+              </>
+            ) : (
+              <MessageAlarm entry={entry} tabIndex={0}>
+                {body}
+                {files.length > 0 && <MessageFiles files={files} tabIndex={0} onOpen={actions.open} />}
+              </MessageAlarm>
+            )}
+            <ReactionBar entry={entry} tabIndex={0} />
           </>
         )}
-        {!entry.deleted && <ReactionBar entry={entry} tabIndex={0} />}
-        <span className={css.subtle}>{waitsHere}</span> <QueuedLabels message={entry} />
+        {unsent ? <UnsentStatus unsent={unsent} /> : <AtSite />} <QueuedLabels message={entry} />
       </div>
-      {!entry.deleted && <MessageTools entry={entry} active mayReply={mayPost} actions={actions} />}
+      {isOpen && <MessageTools entry={entry} active mayReply={mayPost} actions={actions} />}
     </div>
   )
 }

@@ -23,7 +23,6 @@ import type { ChannelReceipts } from '../../../live/channels/receipts.ts'
 import { isQueuedInThread } from '../../../live/channels/reply-counts.ts'
 import { unreadText } from '../../../live/channels/unread.ts'
 import type { WaitingMessage as Waiting } from '../../../live/live-state.ts'
-import type { PendingSend } from '../../../live/outbox/sends.ts'
 import type { Author } from '../../../live/people/author.tsx'
 import { EntryText } from '../../../live/use-entry-text.ts'
 import type { MessageActions } from '../messages/message-actions.ts'
@@ -33,7 +32,7 @@ import { useAlarmSlots } from '../slots/alarm-slots.ts'
 import { useUrgent } from '../urgent/use-urgent.ts'
 import { useUrgentOpening } from '../urgent/use-urgent-opening.ts'
 import { Message } from './message.tsx'
-import { PendingMessage, WaitingMessage } from './pending-message.tsx'
+import { WaitingMessage } from './pending-message.tsx'
 import bars from './timeline-bars.module.css'
 import { useAnchoredScroll } from './use-anchored-scroll.ts'
 import { useRenderedRows } from './use-rendered-rows.ts'
@@ -47,8 +46,6 @@ export interface TimelineHandlers {
   /** Goes back to the first unread message. */
   onFirstUnread: () => void
   onAllRead: () => void
-  onRetry: (send: PendingSend) => void
-  onDiscard: (id: string) => void
 }
 
 interface TimelineViewProps {
@@ -57,7 +54,6 @@ interface TimelineViewProps {
   isAttended: boolean
   conversation: Conversation
   /** Own messages that are not known to be stored. */
-  sends: readonly PendingSend[]
   /** Operations that are queued at this site. */
   waiting: readonly Waiting[]
   me: string
@@ -78,7 +74,7 @@ interface TimelineViewProps {
 
 /** The talk of one channel. Arrow keys go from message to message; Tab reaches the buttons of the one that has focus. */
 export const TimelineView = memo(function TimelineView(props: TimelineViewProps) {
-  const { conversation, sends, waiting, me, authorOf, jumpTo, actions, handlers } = props
+  const { conversation, waiting, me, authorOf, jumpTo, actions, handlers } = props
   const [active, setActive] = useState<number | null>(null)
   const [isAtEnd, setIsAtEnd] = useState(true)
   const wasAtEnd = useRef(isAtEnd)
@@ -103,18 +99,10 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
     [conversation.entries, props.unreadAfter, me],
   )
   const queued = waiting.filter((each) => each.kind === 'text' && !isQueuedInThread(each))
-  // A failure must not stay hidden in a closed thread.
-  const listedSends = sends.filter(({ threadOnly, failure }) => !threadOnly || failure !== null)
-  const unqueued = listedSends.filter(
-    ({ id }) => !queued.some((entry) => entry.id === id && entry.from === me),
-  )
   const { ShelvedFault } = useAlarmSlots()
   // An alarm's state arrives after its message, and changes the message's height.
   const alarms = useAlarms(({ all }) => all)
-  const content = useMemo(
-    () => [items, range, sends, waiting, alarms],
-    [items, range, sends, waiting, alarms],
-  )
+  const content = useMemo(() => [items, range, waiting, alarms], [items, range, waiting, alarms])
   const { scroller, spacer, onScroll, toEnd, toElement } = useAnchoredScroll({
     content,
     isAtHead,
@@ -140,7 +128,7 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
   }, [handlers, showEnd])
 
   // What somebody sends they want to see, wherever they were reading.
-  const newestSend = listedSends.at(-1)?.id
+  const newestSend = queued.findLast(({ unsent }) => unsent)?.id
   const shownSend = useRef(newestSend)
   useLayoutEffect(() => {
     if (newestSend !== undefined && newestSend !== shownSend.current) {
@@ -294,15 +282,6 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
             mine={entry.from === me}
             mayPost={props.mayPost}
             actions={all}
-          />
-        ))}
-        {unqueued.map((send) => (
-          <PendingMessage
-            key={send.id}
-            send={send}
-            author={authorOf(me)}
-            onRetry={() => handlers.onRetry(send)}
-            onDiscard={() => handlers.onDiscard(send.id)}
           />
         ))}
       </div>

@@ -1,11 +1,9 @@
 'use client'
-import { voiceNoteSeconds } from '@holdfast/api/contract/file-types'
 import { t } from '@lingui/core/macro'
 import { useEffect, useState } from 'react'
 import { TextButton } from '../../../components/chat/text-button.tsx'
 import css from '../../files/voice/voice.module.css'
 import { minutesAndSeconds, voiceNoteMaxSeconds } from '../../files/voice/voice-note.ts'
-import { VoicePlayer } from '../../files/voice/voice-player.tsx'
 import type { RecorderState } from './use-recorder.ts'
 
 const tickMs = 250
@@ -23,19 +21,7 @@ function Elapsed({ since }: { since: number }) {
   )
 }
 
-function Preview({ file }: { file: File }) {
-  const [src, setSrc] = useState<string | null>(null)
-  useEffect(() => {
-    const address = URL.createObjectURL(file)
-    setSrc(address)
-    return () => URL.revokeObjectURL(address)
-  }, [file])
-  return src && <VoicePlayer src={src} seconds={voiceNoteSeconds(file) ?? 0} tabIndex={0} />
-}
-
 function statusText(state: RecorderState, isHeld: boolean): string {
-  if (state.phase === 'stopped')
-    return voiceNoteSeconds(state.file) === voiceNoteMaxSeconds ? t`The time limit was reached.` : ''
   if (state.phase !== 'recording') return t`Waiting for the microphone…`
   return isHeld ? t`Release to send, slide away to cancel` : t`Recording…`
 }
@@ -51,7 +37,6 @@ export function RecordingBar({ state, isHeld, onSend, onCancel }: RecordingBarPr
   return (
     <section className={css.bar} aria-label={t`New voice note`}>
       {state.phase === 'recording' && <Elapsed since={state.startedAt} />}
-      {state.phase === 'stopped' && <Preview file={state.file} />}
       <span role="status" className={css.status}>
         {statusText(state, isHeld)}
       </span>

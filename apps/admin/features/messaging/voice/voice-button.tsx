@@ -12,13 +12,19 @@ import { useRecorder } from './use-recorder.ts'
 const holdMs = 700
 const slideToCancelPx = 80
 
+interface VoiceButtonProps {
+  onSend: (file: File) => void
+  /** Adds a recording to the draft. */
+  onAttach: (file: File) => void
+}
+
 /** Hold to record and release to send; a short press or the keyboard starts and stops instead. */
-export function VoiceButton({ draftKey, onSend }: { draftKey: string; onSend: (file: File) => void }) {
-  const { state, toggle, send, cancel } = useRecorder(draftKey, onSend)
+export function VoiceButton({ onSend, onAttach }: VoiceButtonProps) {
+  const { state, toggle, send, cancel } = useRecorder(onSend, onAttach)
   const [press, setPress] = useState<{ x: number; y: number } | null>(null)
   const button = useRef<HTMLButtonElement>(null)
   const isActive = state.phase !== 'idle'
-  const isStoppable = isActive && state.phase !== 'stopped' && press === null
+  const isStoppable = isActive && press === null
   const end = (action: () => unknown) => {
     setPress(null)
     action()
@@ -60,7 +66,6 @@ export function VoiceButton({ draftKey, onSend }: { draftKey: string; onSend: (f
         ref={button}
         className={css.microphone}
         data-recorder={state.phase}
-        aria-disabled={state.phase === 'stopped'}
         label={isStoppable ? t`Stop recording` : t`Record a voice note`}
         icon={isStoppable ? <StopIcon /> : <MicrophoneIcon />}
         onPointerDown={onPointerDown}

@@ -1,0 +1,57 @@
+/**
+ * The order in which the outbox is sent.
+ *
+ * 1. A conversation has 1 operation on its way at a time, so no retry, failover or second tab can change their order.
+ * 2. A message whose files are not at the node holds the later operations, until the sender lets them pass.
+ * 3. An urgent operation waits for nothing. The earlier ones that are ready leave just before it.
+ * 4. An operation on a queued message never passes that message.
+ * 5. A failed operation, and one that an edge node has queued, hold nothing.
+ */
+import { isUrgent, type Turn, type UnsentOperation } from './operation.ts'
+
+type Unplaced = Omit<UnsentOperation, 'turn'>
+
+/** Preferences and answers add no entry to a conversation, so they have their own order. */
+function laneOf({ frame, target }: Unplaced): string {
+  if (frame.t === 'acknowledge') return `${frame.channel} ${target?.from} ${target?.id}`
+  return frame.t === 'prefer' ? `${frame.channel} prefer` : frame.channel
+}
+
+function placeLane(lane: readonly Unplaced[], turns: Map<Unplaced, Turn>): void {
+  const line: Unplaced[] = []
+  const behind = new Set<string | undefined>()
+  let isHeld = false
+  for (const operation of lane) {
+    const { frame, attachments, isPassed } = operation
+    const isUploading = attachments.some(({ id }) => id === null)
+    if (isUploading || behind.has(frame.queued?.id) || (isHeld && !isUrgent(operation))) {
+      turns.set(operation, isUploading ? 'uploading' : 'held')
+      behind.add(frame.id)
+      isHeld ||= isUploading && !isPassed
+    } else line.push(operation)
+    // Copying its files to other nodes can take minutes too.
+    if (attachments.length > 0) behind.add(frame.id)
+  }
+  const first = line.findIndex(({ isPassed }) => !isPassed)
+  const lastUrgent = line.findLastIndex((each) => each.frame.t !== 'acknowledge' && isUrgent(each))
+  const lastDue = first === -1 ? line.length : Math.max(first, lastUrgent)
+  const waitsForFiles = (line[first]?.attachments.length ?? 0) > 0
+  for (const [index, operation] of line.entries())
+    turns.set(operation, index <= lastDue ? 'due' : waitsForFiles ? 'held' : 'next')
+}
+
+/** @param operations in the order of writing */
+export function withTurns(operations: readonly Unplaced[]): UnsentOperation[] {
+  const turns = new Map<Unplaced, Turn>()
+  const lanes = new Map<string, Unplaced[]>()
+  for (const operation of operations) {
+    if (operation.failure) turns.set(operation, 'failed')
+    else if (!operation.isAtSite) {
+      const lane = lanes.get(laneOf(operation)) ?? []
+      lanes.set(laneOf(operation), lane)
+      lane.push(operation)
+    }
+  }
+  for (const lane of lanes.values()) placeLane(lane, turns)
+  return operations.map((operation) => ({ ...operation, turn: turns.get(operation) ?? 'due' }))
+}
