@@ -1,7 +1,6 @@
 /** A shared computer: after a sign-out, no file of a real browser profile contains a message, attachment or draft. */
-import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { mkdir, mkdtempDisposable, readdir, readFile } from 'node:fs/promises'
+import { mkdtempDisposable, readdir, readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { type Page, request } from '@playwright/test'
@@ -10,6 +9,7 @@ import { expect, test } from './fixtures.ts'
 import { stored, storedChunks } from './message-store.ts'
 import { startNode, type TestNode } from './node.ts'
 import { addChannel, chooseAccountItem, message, openChannel, sampleImage, write } from './talk.ts'
+import { trust } from './trusted-home.ts'
 
 const kinds = [
   'message',
@@ -43,15 +43,6 @@ async function search(folder: string, markers: Markers): Promise<string[]> {
   return found
 }
 
-/** The HTTP cache stores nothing from a node whose certificate the browser does not trust. */
-async function trust(home: string, node: TestNode): Promise<void> {
-  const folder = join(home, '.pki/nssdb')
-  await mkdir(folder, { recursive: true })
-  const certutil = (...args: string[]) => execFileSync('certutil', ['-d', `sql:${folder}`, ...args])
-  certutil('-N', '--empty-password')
-  certutil('-A', '-n', 'facility', '-t', 'C,,', '-i', join(node.dataDir, 'secrets/ca.pem'))
-}
-
 const attach = (page: Page, name: string, marker: string) =>
   page
     .locator('input[type=file][multiple]')
@@ -65,6 +56,7 @@ test('a sign-out leaves no content in the browser profile, and no session at any
   // Another origin with its own cookies and storage, as another node has.
   const otherAddress = { ...node, url: `https://127.0.0.1:${node.port}` }
   await using home = await mkdtempDisposable(join(tmpdir(), 'holdfast-sign-out-'))
+  // The HTTP cache stores nothing from a node whose certificate the browser does not trust.
   await trust(home.path, node)
 
   for (const browserStorage of [true, false])

@@ -1,6 +1,6 @@
 /** What the specs of the message pages share: people with browsers of their own, and a channel that they are in. */
 
-import type { SendOptions } from '@holdfast/api/client'
+import type { Client, SendOptions } from '@holdfast/api/client'
 import { login } from '@holdfast/api/client/login'
 import { connectNode, createNodeFetch } from '@holdfast/api/client/node'
 import { type Locator, type Page, request } from '@playwright/test'
@@ -80,6 +80,16 @@ export async function chooseAccountItem(page: Page, name: string): Promise<void>
   await page.getByRole('menuitem', { name }).click()
 }
 
+/** A client of the SDK, which the caller closes. */
+export async function connectAs(node: TestNode, person: Credentials): Promise<Client> {
+  const calls = await request.newContext({ ignoreHTTPSErrors: true })
+  const ca = await (await calls.get(`${node.url}/ca.pem`)).text()
+  await calls.dispose()
+  using fetch = createNodeFetch({ ca })
+  const { token } = await login({ urls: [node.url], ...person, fetch })
+  return connectNode({ urls: [node.url], token, ca })
+}
+
 /** Sends many messages as `person` through the SDK, as fast as the node takes them. */
 export async function sendAll(
   node: TestNode,
@@ -90,12 +100,7 @@ export async function sendAll(
     options,
   }: { person: Credentials; channel: string; texts: string[]; options?: SendOptions },
 ): Promise<void> {
-  const calls = await request.newContext({ ignoreHTTPSErrors: true })
-  const ca = await (await calls.get(`${node.url}/ca.pem`)).text()
-  await calls.dispose()
-  using fetch = createNodeFetch({ ca })
-  const { token } = await login({ urls: [node.url], ...person, fetch })
-  const client = connectNode({ urls: [node.url], token, ca })
+  const client = await connectAs(node, person)
   try {
     await Promise.all(texts.map((text) => client.send(channel, text, options)))
   } finally {
