@@ -3,7 +3,7 @@
 import { fileNames } from '@holdfast/api/contract/file-name'
 import { plural, t } from '@lingui/core/macro'
 import { useState } from 'react'
-import { useShallow } from 'zustand/shallow'
+import { useShallow } from 'zustand/react/shallow'
 import { Notice, NoticeButton } from '../../components/notice/notice.tsx'
 import { channelTitle } from '../../live/channels/channel-looks.tsx'
 import { isUrgent, type UnsentOperation } from '../../live/outbox/operation.ts'

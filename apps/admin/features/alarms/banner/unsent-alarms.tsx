@@ -3,7 +3,7 @@
 import { isTimeCritical } from '@holdfast/api/client/text-first'
 import { plural, t } from '@lingui/core/macro'
 import { useEffect, useState } from 'react'
-import { useShallow } from 'zustand/shallow'
+import { useShallow } from 'zustand/react/shallow'
 import { paths } from '../../../lib/paths.ts'
 import type { OutboxFrame, UnsentOperation } from '../../../live/outbox/operation.ts'
 import { useOutbox } from '../../../live/outbox/use-outbox.ts'
