@@ -2,9 +2,11 @@
 
 import { Trans } from '@lingui/react/macro'
 import { Button, Form, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
-import { type FormEvent, type ReactNode, useId } from 'react'
+import { type FormEvent, type ReactNode, useEffect, useEffectEvent, useId, useState } from 'react'
+import { failureOf } from '../../lib/errors.ts'
 import { BusyButton } from '../busy-button.tsx'
 import { FailureAlert } from '../failures/failure-alert.tsx'
+import { useToasts } from '../notice/toasts.tsx'
 import { Dialog } from './dialog.tsx'
 
 export interface ActionDialogProps {
@@ -31,11 +33,24 @@ export interface ActionDialogProps {
   children: ReactNode
 }
 
-/** A dialog that does one thing. It stays open while that is done, and says beside the button why it failed. */
+/**
+ * A dialog that does one thing, and says beside the button why it failed. The user need not wait for the node: a dialog that is closed
+ * meanwhile only hides, so that its action finishes, and a failure becomes a toast.
+ */
 export function ActionDialog(props: ActionDialogProps) {
   const { variant = 'small', isReady = true, needsClick = false, isPending } = props
   const id = useId()
-  const close = isPending ? () => undefined : props.onClose
+  const toasts = useToasts()
+  const [isHidden, setIsHidden] = useState(false)
+  const finish = useEffectEvent(() => {
+    if (props.error) toasts.failure(failureOf(props.error))
+    props.onClose()
+  })
+  useEffect(() => {
+    if (isHidden && !isPending) finish()
+  }, [isHidden, isPending])
+  if (isHidden) return null
+  const close = isPending ? () => setIsHidden(true) : props.onClose
   return (
     <Dialog
       variant={variant}
@@ -69,8 +84,8 @@ export function ActionDialog(props: ActionDialogProps) {
           {props.confirm}
         </BusyButton>
         {props.actions}
-        <Button variant="link" onClick={close} isDisabled={isPending}>
-          {props.dismiss ?? <Trans>Cancel</Trans>}
+        <Button variant="link" onClick={close}>
+          {isPending ? <Trans>Close</Trans> : (props.dismiss ?? <Trans>Cancel</Trans>)}
         </Button>
       </ModalFooter>
     </Dialog>
