@@ -29,7 +29,9 @@ async function viewsOf(tab: Page) {
   const texts = (selector: string) =>
     tab.locator(selector).evaluateAll((elements) =>
       elements.map((element) => {
-        const previews = [...element.querySelectorAll('[data-text]')].map((each) => each.getAttribute('data-text'))
+        const previews = [...element.querySelectorAll('[data-text]')].map((each) =>
+          each.getAttribute('data-text'),
+        )
         const copy = element.cloneNode(true) as Element
         for (const each of copy.querySelectorAll('time, [data-receipt]')) each.remove()
         return [copy.textContent, ...previews].join(' ')
@@ -60,7 +62,8 @@ test('the node holds what 2 tabs did through outages and restarts, and their vie
   const unopened = await addChannel(node, { members: [ana.id, ben.id] })
   const colleague = cleanup.adopt(await connectAs(node, ben), (client) => client.close())
 
-  const launch = () => contexts.launch({ profile: join(home, 'profile'), trustedHome: home, serviceWorkers: 'allow' })
+  const launch = () =>
+    contexts.launch({ profile: join(home, 'profile'), trustedHome: home, serviceWorkers: 'allow' })
   let context = await launch()
   const openTab = async () => {
     const tab = await context.newPage()
@@ -73,7 +76,8 @@ test('the node holds what 2 tabs did through outages and restarts, and their vie
   await first.getByLabel('Password', { exact: true }).fill(ana.password)
   await first.keyboard.press('Enter')
   await expect(box(first)).toBeVisible()
-  const isCached = () => first.evaluate(async () => Boolean(await caches.match('/messages', { ignoreVary: true })))
+  const isCached = () =>
+    first.evaluate(async () => Boolean(await caches.match('/messages', { ignoreVary: true })))
   await expect.poll(isCached, { timeout: 90_000 }).toBe(true)
   await first.evaluate(async () => void (await navigator.serviceWorker.ready))
   const tabs = [first, await openTab()]
@@ -107,7 +111,8 @@ test('the node holds what 2 tabs did through outages and restarts, and their vie
   /** A row is replaced when the node stores its message, so the connection is either down or has nothing to do. */
   const onOwn = (act: (tab: Page, message) => Promise<void>) => async (tab: Page) => {
     if (standing(own).length === 0) await shown(await write(tab))
-    if (!line.isCut) await inBoth((each) => expect(each.getByText(/queued|Sending|Waiting for/i)).toHaveCount(0))
+    if (!line.isCut)
+      await inBoth((each) => expect(each.getByText(/queued|Sending|Waiting for/i)).toHaveCount(0))
     await act(tab, pick(random, standing(own).slice(-4)))
   }
   const post = async (channel, isMention = random() < 0.5) => {
@@ -152,7 +157,9 @@ test('the node holds what 2 tabs did through outages and restarts, and their vie
       await tab.getByRole('button', { name: 'Channel menu' }).click()
       await tab.getByRole('menuitem', { name: /favourites$/ }).click()
       isFavourite = !isFavourite
-      await inBoth((each) => expect(each.getByText('Favourites', { exact: true })).toHaveCount(isFavourite ? 1 : 0))
+      await inBoth((each) =>
+        expect(each.getByText('Favourites', { exact: true })).toHaveCount(isFavourite ? 1 : 0),
+      )
     },
     /** One tab writes it, and the other sends it. */
     async draft(tab) {
@@ -179,7 +186,8 @@ test('the node holds what 2 tabs did through outages and restarts, and their vie
     },
     async outage() {
       // A tab that is cut off before the other one's entry arrives shows that message only after it has reconnected.
-      if (!line.isCut) await inBoth((each) => expect(each.getByText(/queued|Sending|Waiting for/i)).toHaveCount(0))
+      if (!line.isCut)
+        await inBoth((each) => expect(each.getByText(/queued|Sending|Waiting for/i)).toHaveCount(0))
       line.cut()
     },
     recovery: repair,
@@ -253,6 +261,7 @@ test('the node holds what 2 tabs did through outages and restarts, and their vie
       const href = await fresh.getByRole('link', { name: file.name }).first().getAttribute('href')
       expect((await (await fresh.request.get(node.url + href)).body()).equals(file.buffer)).toBe(true)
     }
-    for (const tab of tabs) await expect(async () => expect(await viewsOf(tab)).toEqual(await viewsOf(fresh))).toPass()
+    for (const tab of tabs)
+      await expect(async () => expect(await viewsOf(tab)).toEqual(await viewsOf(fresh))).toPass()
   })
 })

@@ -67,7 +67,13 @@ export class Messaging {
     this.#client = client
     const state = () => this.#state
     const update = (change: (state: LiveState) => LiveState) => this.#update(change)
-    this.loader = new MessageLoader({ client, state, update, isConnected: () => isConnected(client.state) })
+    this.loader = new MessageLoader({
+      client,
+      state,
+      update,
+      isConnected: () => isConnected(client.state),
+      onPage: (entries) => outbox.settle(entries),
+    })
     const prefer = (channel: string, change: PreferenceChange) =>
       outbox.add({ t: 'prefer', channel, ...change }, { isAutomatic: true })
     this.reading = new ReadReceipts({ client, state, update, prefer, storage: browserItems })

@@ -19,7 +19,6 @@ import {
 import { preferencesOf } from '../channels/preferences.ts'
 import { dropConversation, type LiveState, setConversation } from '../live-state.ts'
 import { trim } from '../offline/recent-conversations.ts'
-import { settle } from '../outbox/sends.ts'
 import { withLiveEntry, withLoaded } from './message-cache.ts'
 import { cacheOf, withValue } from './message-store.ts'
 
@@ -34,6 +33,8 @@ const conversationsMax = 12
 interface LoaderOptions {
   client: Pick<Client, 'history' | 'markDelivered'>
   isConnected: () => boolean
+  /** Told of the entries of each page. */
+  onPage?: (entries: readonly Entry[]) => void
   state: () => LiveState
   update: (change: (state: LiveState) => LiveState) => void
 }
@@ -264,6 +265,7 @@ export class MessageLoader {
 
   async #page(channel: string, range: { before?: number; after?: number; limit: number }) {
     const page = await this.#o.client.history(channel, range)
+    this.#o.onPage?.(page.entries)
     const newest = page.entries.at(-1)?.seq
     if (newest !== undefined) this.#o.client.markDelivered(channel, newest)
     return page
@@ -282,10 +284,7 @@ export class MessageLoader {
     const take = (page: Conversation) =>
       this.#o.update((state) => {
         const window = merge(state.conversations.get(channel), page)
-        return {
-          ...(window ? setConversation(state, channel, window) : dropConversation(state, channel)),
-          sends: settle(state.sends, channel, { entries: page.entries, me: state.me?.id ?? '' }),
-        }
+        return window ? setConversation(state, channel, window) : dropConversation(state, channel)
       })
     await this.readWindow(channel, request, take).finally(() => this.#loading.delete(key))
     this.followState()

@@ -129,7 +129,12 @@ export class Outbox {
       this.store.setState({ stored: stored.filter(({ frame }) => frame.id !== id) })
   }
 
-  /** Removes an acknowledged operation, and keeps showing it until `remove` reports its entry. */
+  /** Removes the operations that these entries show to be stored. */
+  settle(entries: readonly Identified[]): void {
+    for (const { from, id } of entries) if (from === this.person) this.remove(id)
+  }
+
+  /** Removes an acknowledged operation, and keeps showing it until its entry settles it. */
   markStored(id: string): void {
     const operation = this.find(id)
     if (operation === undefined) return

@@ -49,9 +49,7 @@ export class Sender {
         this.#connectedAt = performance.now()
         look()
       }),
-      client.on('entry', ({ from, id }) => {
-        if (from === outbox.person) outbox.remove(id)
-      }),
+      client.on('entry', (entry) => outbox.settle([entry])),
       client.on('pending', (frame) => this.#queuedAtSite(frame)),
     ]
     look()
