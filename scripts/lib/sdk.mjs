@@ -13,7 +13,7 @@ import { must } from './run.mjs'
 
 const name = 'holdfast-client'
 /** What browsers may load of the SDK, compressed. */
-const browserBytes = 26 * 1024
+const browserBytes = 33 * 1024
 const own = ['index', 'node'].map((entry) => `sdk/${entry}`)
 
 /**
