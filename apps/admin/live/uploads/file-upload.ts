@@ -44,12 +44,12 @@ export interface Begun {
 export interface SendOptions {
   name: string
   type: string
-  /** Whether a photo goes with the place where it was taken. */
-  keepsPlace: boolean
+  /** Whether an image goes as it is. */
+  keepsMetadata: boolean
   /** What an earlier try has begun. */
   begun: Begun | null
-  /** Called once it is known what is sent: whether the photo has a place, and a picture to show beside it. */
-  onFound: (found: { hasPlace: boolean; picture: Blob | null }) => void
+  /** Called once it is known what is sent: whether the image has metadata to remove, and a picture to show beside it. */
+  onFound: (found: { hasMetadata: boolean; picture: Blob | null }) => void
   onBegun: (begun: Begun) => void
   onProgress: (sent: number) => void
   /** Called when nothing goes on for a while, with the node's reason if it gave one. */

@@ -40,10 +40,13 @@ export const sendFile: SendFile = async (original, { name, type, signal, ...opti
   const prepared = await cleanBlob(original).catch((cause) => {
     throw new FileChangedError(name, { cause })
   })
-  const content = prepared.kind === 'cleaned' && !options.keepsPlace ? prepared.content : original
+  const content = prepared.kind === 'cleaned' && !options.keepsMetadata ? prepared.content : original
   const small = await previewOf(content, type)
   const isPicture = kindOfFile(type) === 'picture'
-  options.onFound({ hasPlace: prepared.kind === 'cleaned', picture: small ?? (isPicture ? content : null) })
+  options.onFound({
+    hasMetadata: prepared.kind === 'cleaned',
+    picture: small ?? (isPicture ? content : null),
+  })
   const { url, ...credentials } = await nodeAccess(await provingKey())
   const access = { urls: [url], signal, httpStack: uploadStack, ...credentials }
   try {

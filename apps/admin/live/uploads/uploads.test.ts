@@ -19,7 +19,7 @@ async function page(outbox = memoryOutbox()) {
     const { name, signal, onFound, onBegun } = options
     const answer = Promise.withResolvers<string>()
     tried.push({ ...options, ...answer })
-    onFound({ hasPlace: name === 'photo', picture: null })
+    onFound({ hasMetadata: name === 'photo', picture: null })
     onBegun({ address: `/files/uploads/${name}` })
     const onAbort = () => {
       ended.push([name, signal.reason === 'paused' ? 'paused' : 'given up'])
@@ -150,7 +150,7 @@ test('an image that is sent as it is goes again, from its beginning', async () =
   await settled(uploads.keepMetadata(files()[0], true))
   expect(ended).toEqual([['photo', 'given up']])
   await finish('photo')
-  expect(tried.map(({ keepsPlace, begun }) => [keepsPlace, begun])).toEqual([
+  expect(tried.map(({ keepsMetadata, begun }) => [keepsMetadata, begun])).toEqual([
     [false, null],
     [true, null],
   ])

@@ -31,8 +31,12 @@ const isDue = (file: Attachment | undefined): file is Attachment =>
   file?.id === null && file.failure === null && !file.isPaused
 
 /** Whether the file itself is at fault, and not the network, the session or a busy node. */
-const isFinal = ({ cause }: Error): boolean =>
-  cause instanceof HoldfastError ? !passes(cause) && !signedOutCodes.has(cause.code) : cause === undefined
+function isFinal(error: Error): boolean {
+  const cause = error instanceof HoldfastError ? error : error.cause
+  return cause instanceof HoldfastError
+    ? !passes(cause) && !signedOutCodes.has(cause.code)
+    : cause === undefined
+}
 
 export class Uploads {
   /** By the attachment's key. */
@@ -169,9 +173,9 @@ export class Uploads {
     let speed = new Speed()
     let shownAt = 0
     const options: SendOptions = {
-      ...{ name, type, begun, signal, keepsPlace: metadata === 'kept' },
-      onFound: ({ hasPlace, picture }) => {
-        if (hasPlace && metadata === null) update({ metadata: 'removed' })
+      ...{ name, type, begun, signal, keepsMetadata: metadata === 'kept' },
+      onFound: ({ hasMetadata, picture }) => {
+        if (hasMetadata && metadata === null) update({ metadata: 'removed' })
         if (picture !== null && !this.progress.getState()[key]?.picture)
           show({ picture: URL.createObjectURL(picture) })
       },
