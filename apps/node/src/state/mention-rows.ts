@@ -1,10 +1,10 @@
 /** Finds a user's mentions. A message stores whom it addresses once, so they are found when they are read. */
 
-import { type MentionedUser, mentionsUser } from '@holdfast/api/contract/mentions'
+import { addsMention, type MentionedUser, mentionsUser } from '@holdfast/api/contract/mentions'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
-import { messageKey } from './keys.ts'
+import { messageKey, seqOf } from './keys.ts'
 
 export interface MentionRange {
   channelNo: number
@@ -19,6 +19,22 @@ export interface MentionRange {
 interface MentionRow extends Row<'message', 'key' | 'at'> {
   from: string
   data: string
+}
+
+/** The key of an edit, by the key of its message and its own client ID. */
+export const editKeySql =
+  'SELECT e.key FROM message m CROSS JOIN message e ON e.sender = m.sender WHERE m.key = ? AND e.clientId = ?'
+
+/** The sequence of the edit that added a user's mention to a message; undefined: the message had it from the start. */
+export function addingEdit(
+  data: MessageData,
+  user: MentionedUser,
+  keyOfEdit: (clientId: string) => number | undefined,
+): number | undefined {
+  const keys = Object.values(data.mentions?.added ?? {})
+    .filter((id) => addsMention({ id, from: '', kind: 'edit', data }, user))
+    .flatMap((id) => keyOfEdit(id) ?? [])
+  return keys.length === 0 ? undefined : seqOf(Math.max(...keys))
 }
 
 export class MentionRows {

@@ -2,6 +2,7 @@
  * Replies that appear only in their thread. The channel's read receipt passes them unseen, so participants and mentioned users
  * get an unread mark on the thread. A reply that nobody could find that way appears in the channel instead.
  */
+import { addsMention } from '@holdfast/api/contract/mentions'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import type { Row } from '@holdfast/db'
 import type { Applying } from '../applying.ts'
@@ -57,7 +58,11 @@ export const editWithThread: OnMessage = (applying, operation, on) => {
   const after: MessageData = operation.data ?? {}
   const known = new Set(mentionedBy(applying, before))
   const mentioned = mentionedBy(applying, after)
-  const added = otherReaders(applying, on, mentioned).filter((id) => !known.has(id))
+  const edit = { id: operation.clientId, from: on.person.id, kind: 'edit', data: after }
+  // An edit that addresses a user in another way, such as through a group, notifies them again.
+  const isRenewed = (id: string) =>
+    hasExactThreads(applying) && addsMention(edit, { id, groups: applying.directory.groupIdsOf(id) })
+  const added = otherReaders(applying, on, mentioned).filter((id) => !known.has(id) || isRenewed(id))
   if (after.mentions?.channel || added.length > threadLimits.recipients) {
     const moved = applyEdit(applying, operation, { ...on, row: { ...on.row, data: JSON.stringify(before) } })
     unmarkReply(applying, on.channel, on.row)

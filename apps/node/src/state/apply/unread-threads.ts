@@ -9,6 +9,7 @@ import type { Participant } from '../conversation.ts'
 import type { ChannelRecord } from '../directory.ts'
 import { coreSupports } from '../feature-gates.ts'
 import { messageKey, seqOf } from '../keys.ts'
+import { addingEdit, editKeySql } from '../mention-rows.ts'
 import { readPreferences, writePreferences } from './preference-rows.ts'
 
 /** Rows read to find a user's other unread replies. Beyond it, the thread stays unread. */
@@ -118,25 +119,21 @@ function remaining(
 ): UnreadThread | null {
   const { root, since, mention } = thread
   if (thread.last - thread.first > unreadSpan) return thread
-  const sql = `SELECT key, revision, data FROM message
+  const sql = `SELECT key, data FROM message
     WHERE key BETWEEN ? AND ? AND kind = 0 AND sender != ? AND json_extract(data, '$.thread.root') = ? ORDER BY key`
   const span = [thread.first, thread.last].map((seq) => messageKey(channel.no, seq))
   const { directory } = applying
   const user = { id: personId, groups: directory.groupIdsOf(personId) }
-  const replies = applying.all<Reply & Row<'message', 'revision'>>(
-    sql,
-    ...span,
-    directory.people.get(personId)?.no ?? 0,
-    root,
-  )
+  const replies = applying.all<Reply>(sql, ...span, directory.people.get(personId)?.no ?? 0, root)
   const isExact = hasExactThreads(applying)
-  const isUnread = (reply: (typeof replies)[number]): boolean => {
+  const isUnread = (reply: Reply): boolean => {
     if (!isExact) return true
     const data = dataOf(reply)
     const isMention = mentionsUser({ from: '', kind: 'text', data }, user)
     if (seqOf(reply.key) >= (since ?? 0))
       return isMention || (data.thread?.participants.includes(personId) ?? false)
-    return isMention && data.mentions?.added !== undefined && (reply.revision ?? 0) >= (since ?? 0)
+    const keyOfEdit = (id: string) => applying.get<Pick<Reply, 'key'>>(editKeySql, reply.key, id)?.key
+    return (addingEdit(data, user, keyOfEdit) ?? 0) >= (since ?? 0)
   }
   const [first, last] = [replies.find(isUnread), replies.findLast(isUnread)].map(
     (row) => row && seqOf(row.key),

@@ -100,13 +100,15 @@ interface Message {
   answersBen?: boolean
   /** Of a thread-only reply. */
   root?: number | undefined
-  /** Ben took part in its thread when it was written. */
-  isForParticipant?: boolean
+  /** Ben takes part in its thread, and has not seen it there. */
+  isUnseenReply?: boolean
   /** The entry that brought its mention of Ben. */
   mentionAt?: number | undefined
-  /** The entry with which it became unread in its thread. */
-  unseenAt?: number | undefined
+  /** He has not seen that mention in the thread. */
+  isUnseenMention?: boolean
 }
+
+const isUnseen = ({ isUnseenReply, isUnseenMention }: Message) => isUnseenReply || isUnseenMention
 
 /** What Ben has not seen, message by message. */
 class Model {
@@ -120,11 +122,12 @@ class Model {
 
   get counts(): ReturnType<typeof countsOf> {
     const others = this.current.filter(({ from }) => from !== ben)
-    const isUnseen = ({ unseenAt }: Message) => unseenAt !== undefined
     return {
       unread: others.filter(({ seq, root }) => seq > this.read && root === undefined).length,
       mentions: others
-        .filter((each) => each.mentionAt !== undefined && (each.mentionAt > this.read || isUnseen(each)))
+        .filter(
+          (each) => each.mentionAt !== undefined && (each.mentionAt > this.read || each.isUnseenMention),
+        )
         .map(({ seq }) => seq),
       threads: new Set(others.filter(isUnseen).map(({ root }) => root)).size,
     }
@@ -161,22 +164,19 @@ function run(
     // Who takes part in a thread is the subject of thread-replies.test.ts.
     const { thread } = JSON.parse(rowOf(seq)?.data ?? '{}')
     const message: Message = { seq, from, body, root: thread?.root, answersBen: parent?.from === ben }
-    message.isForParticipant = thread?.participants.includes(user.id)
+    message.isUnseenReply = thread?.participants.includes(user.id)
     if (mentionsBen(message)) message.mentionAt = seq
-    if (thread && (message.isForParticipant || mentionsBen(message))) message.unseenAt = seq
+    message.isUnseenMention = thread !== undefined && mentionsBen(message)
     model.messages.push(message)
   } else if (action === 'edit' && own) {
     const seq = talk.perform(own.from, { t: 'edit', seq: own.seq, body })
-    const [wasMention, isSame] = [mentionsBen(own), own.body === body]
+    const isSame = own.body === body
     own.body = body
-    if (body === '@channel') Object.assign(own, { root: undefined, unseenAt: undefined })
-    if (!mentionsBen(own)) {
-      own.mentionAt = undefined
-      if (!own.isForParticipant || own.unseenAt !== own.seq) own.unseenAt = undefined
-    } else if (!isSame && !own.answersBen) {
-      own.mentionAt = seq
-      if (own.root !== undefined && !wasMention) own.unseenAt ??= seq
-    }
+    if (!mentionsBen(own)) Object.assign(own, { mentionAt: undefined, isUnseenMention: false })
+    else if (!isSame && !own.answersBen)
+      Object.assign(own, { mentionAt: seq, isUnseenMention: own.root !== undefined })
+    if (body === '@channel')
+      Object.assign(own, { root: undefined, isUnseenReply: false, isUnseenMention: false })
   } else if (action === 'delete' && own) {
     talk.perform(own.from, { t: 'delete', seq: own.seq })
     own.isDeleted = true
@@ -185,12 +185,15 @@ function run(
     model.read = Math.max(model.read, head - (pick % 3))
     talk.read(model.read)
   } else if (action === 'readThread') {
-    const seen = among(model.current.filter(({ unseenAt }) => unseenAt !== undefined))
+    const seen = among(model.current.filter(isUnseen))
     if (seen === undefined) return
-    const unseen = model.current.filter(({ root, unseenAt }) => root === seen.root && unseenAt !== undefined)
+    const unseen = model.current.filter((reply) => reply.root === seen.root && isUnseen(reply))
     talk.perform(ben, { t: 'prefer', threadRead: seen.seq })
-    for (const reply of unseen)
-      if (seen === unseen.at(-1) || (reply.unseenAt ?? 0) <= seen.seq) reply.unseenAt = undefined
+    const upTo = seen === unseen.at(-1) ? head : seen.seq
+    for (const reply of unseen) {
+      reply.isUnseenReply &&= reply.seq > upTo
+      reply.isUnseenMention &&= (reply.mentionAt ?? 0) > upTo
+    }
   } else if (action === 'expire') {
     model.floor = Math.min(head + 1, model.floor + (pick % 3))
     talk.expire(model.floor)

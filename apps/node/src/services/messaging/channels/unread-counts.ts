@@ -15,7 +15,7 @@ import { kindNumber, kindsWith } from '@holdfast/api/contract/operations'
 import type Database from 'better-sqlite3'
 import { notImportedSql } from '../../../state/imports/imported.ts'
 import { messageKey, seqOf } from '../../../state/keys.ts'
-import { MentionRows } from '../../../state/mention-rows.ts'
+import { addingEdit, editKeySql, MentionRows } from '../../../state/mention-rows.ts'
 import { inChannelSql } from '../../../state/operations/thread-only-sql.ts'
 
 const scanLimits = {
@@ -84,11 +84,7 @@ export class UnreadCounts {
        FROM message e CROSS JOIN message m ON m.key = ? + e.target CROSS JOIN person p ON p.no = e.sender
        WHERE e.key > ? AND e.key <= ? AND e.kind = ${kindNumber('edit')} AND instr(m.data, '"added":') > 0 ORDER BY e.key`,
     )
-    this.#editKey = db
-      .prepare<[number, string], number>(
-        'SELECT e.key FROM message m CROSS JOIN message e ON e.sender = m.sender WHERE m.key = ? AND e.clientId = ?',
-      )
-      .pluck()
+    this.#editKey = db.prepare<[number, string], number>(editKeySql).pluck()
     this.#mentions = new MentionRows(db)
   }
 
@@ -156,20 +152,14 @@ export class UnreadCounts {
       if (span.after >= span.upTo || left === 0) continue
       const range = { channelNo, ...span, scan: left }
       const { found, scanned } = this.#mentions.find(scan.user(), range, limits.unreadMessages)
-      for (const { key, data } of found)
-        mentions.set(seqOf(key), mentionDetailsOf(data, this.#addedBy(key, data, scan.user())))
+      for (const { key, data } of found) {
+        const edit = addingEdit(data, scan.user(), (id) => this.#editKey.get(key, id))
+        mentions.set(seqOf(key), mentionDetailsOf(data, edit))
+      }
       left -= scanned
       scan.mentionsLeft -= scanned
     }
     return mentions
-  }
-
-  /** The sequence of the edit that added the user's mention to a message; undefined: the message had it from the start. */
-  #addedBy(key: number, data: MessageData, user: MentionedUser): number | undefined {
-    const edits = Object.values(data.mentions?.added ?? {})
-      .filter((id) => addsMention({ id, from: '', kind: 'edit', data }, user))
-      .flatMap((id) => this.#editKey.get(key, id) ?? [])
-    return edits.length === 0 ? undefined : seqOf(Math.max(...edits))
   }
 
   /** Adds the mentions that the edits in a span have put into messages, which may have been read. */
