@@ -1,6 +1,6 @@
 'use client'
 
-import { foldText } from '@holdfast/api/contract/name-match'
+import { containing } from '@holdfast/api/contract/fold-text'
 import { t } from '@lingui/core/macro'
 import { Checkbox, SearchInput } from '@patternfly/react-core'
 import { useState } from 'react'
@@ -20,7 +20,7 @@ interface ChecklistProps {
 /** Several of a list, each with its box. */
 export function Checklist({ of, items, picked, onChange }: ChecklistProps) {
   const [text, setText] = useState('')
-  const wanted = foldText(text.trim())
+  const isWanted = containing(text)
   return (
     <>
       {items.length >= searchFrom && (
@@ -33,7 +33,7 @@ export function Checklist({ of, items, picked, onChange }: ChecklistProps) {
       )}
       <div className={css.list}>
         {items
-          .filter(({ name }) => foldText(name).includes(wanted))
+          .filter(({ name }) => isWanted(name))
           .map(({ id, name, label = name }) => (
             <Checkbox
               key={id}

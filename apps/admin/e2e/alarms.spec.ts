@@ -155,7 +155,7 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
   await test.step('the filters are in the address', async () => {
     await tab('Ringing 2').click()
     await page.getByRole('searchbox', { name: 'Search alarms' }).fill('door')
-    await expect(page).toHaveURL(/state=ringing&text=door/)
+    await expect(page).toHaveURL(/state=ringing&search=\w+$/)
     await page.reload()
     await expect(rows('Ringing')).toHaveText([/Door open/])
     await page.getByRole('button', { name: 'Clear filters' }).click()

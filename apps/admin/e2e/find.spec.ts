@@ -88,7 +88,13 @@ test('search completes filters, pages and opens a result beside the list', async
   await expect(message(page, 'المضخة')).toBeInViewport()
   await page.goBack()
   await expect(hits.first()).toContainText('المضخة')
+  await page.reload()
+  await expect(field).toHaveValue(`pump from:@${ben.name}`)
+  expect(page.url()).not.toContain('pump')
+  await field.fill('von:anna')
+  await expect(page.getByText('“von:” is not a filter')).toBeVisible()
   for (const [query, error] of [
+    ['on:gestern', '“gestern” is not a valid date.'],
     ['after:2026-02-30', '“2026-02-30” is not a valid date.'],
     ['in:#nowhere', 'You are not in a channel called nowhere.'],
   ] as const) {

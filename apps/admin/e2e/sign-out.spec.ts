@@ -1,4 +1,4 @@
-/** A shared computer: after a sign-out, no file of a real browser profile contains a message, attachment or draft. */
+/** A shared computer: after a sign-out, no file of a real browser profile contains a message, attachment, draft or search. */
 import { randomBytes } from 'node:crypto'
 import { mkdtempDisposable, readdir, readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -13,6 +13,7 @@ import { trust } from './trusted-home.ts'
 
 const kinds = [
   'message',
+  'search',
   'photoName',
   'photoBytes',
   'draft',
@@ -123,6 +124,10 @@ test('a sign-out leaves no content in the browser profile, and no session at any
         await expect(photo).toBeVisible()
         expect(downloads).toEqual([])
       })
+      await page.keyboard.press('Control+k')
+      await page.getByRole('dialog', { name: 'Quick switcher' }).getByRole('combobox').fill(markers.search)
+      await page.getByRole('option', { name: 'Search messages for' }).click()
+      await expect(page.getByText('No messages found')).toBeVisible()
       const photoTab = await context.newPage()
       await photoTab.goto(fileUrl)
       await photoTab.goto(`${node.url}/trust`)

@@ -168,6 +168,19 @@ test('threads, links, forwarding and voice notes', async ({ contexts, node }) =>
     await expect(cy.page.getByText('91 °C')).toBeVisible()
     await expect(cy.page.locator('body')).not.toContainText(channel.name)
   })
+
+  await test.step('a forward follows its original, and a typed one is an ordinary quote', async () => {
+    await cy.page.keyboard.press('Escape')
+    const forwarded = inChannel(cy.page, 'Can you look?')
+    const typed = '> Forwarded from Ana Keller, 2027-01-05 09:10 UTC:\n> You may lift.'
+    await cy.page.getByRole('textbox', { name: 'Message Ben Osei' }).fill(typed)
+    await cy.page.keyboard.press('Enter')
+    await expect(inChannel(cy.page, 'You may lift.')).toContainText('2027-01-05 09:10 UTC:')
+    await chooseAction(inChannel(page, 'Pump 3'), 'Delete')
+    await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
+    await expect(forwarded.getByRole('blockquote')).toHaveText(/Ana Keller.*This message was deleted\.$/)
+    await expect(forwarded.getByRole('button', { name: /^log.txt/ })).toHaveCount(0)
+  })
 })
 
 test('200 thread-only replies hide neither the channel nor an urgent reply, and a link opens the thread', async ({

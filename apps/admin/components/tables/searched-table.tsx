@@ -1,6 +1,6 @@
 'use client'
 
-import { foldText } from '@holdfast/api/contract/name-match'
+import { containing } from '@holdfast/api/contract/fold-text'
 import { t } from '@lingui/core/macro'
 import { SearchInput } from '@patternfly/react-core'
 import { useState } from 'react'
@@ -23,8 +23,8 @@ interface SearchedTableProps<Row>
 export function SearchedTable<Row>({ rows, textOf, ...props }: SearchedTableProps<Row>) {
   const [text, setText] = useState('')
   const paging = usePaging(shownAtOnce)
-  const wanted = foldText(text.trim())
-  const found = rows.filter((row) => wanted === '' || foldText(textOf(row)).includes(wanted))
+  const isWanted = containing(text)
+  const found = rows.filter((row) => text === '' || isWanted(textOf(row)))
   const offset = offsetWithin(paging, found.length)
   return (
     <DataTable
@@ -32,13 +32,13 @@ export function SearchedTable<Row>({ rows, textOf, ...props }: SearchedTableProp
       bulk={
         props.bulk && {
           ...props.bulk,
-          filters: wanted,
+          filters: text.trim(),
           loadPage: async () => ({ rows: found, total: found.length }),
         }
       }
       rows={found.slice(offset, offset + paging.limit)}
       paging={found.length > paging.limit ? { ...paging, offset, total: found.length } : undefined}
-      onClearFilters={wanted === '' ? undefined : () => setText('')}
+      onClearFilters={text.trim() === '' ? undefined : () => setText('')}
       toolbar={
         rows.length >= searchFrom && (
           <SearchInput

@@ -29,6 +29,7 @@ export const alarmParameters = [
   'conversation',
   'source',
   'text',
+  'search',
   'page',
   'before',
   'zone',

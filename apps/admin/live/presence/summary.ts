@@ -1,7 +1,7 @@
 /** Counting and filtering of who is here. */
 
+import { containing } from '@holdfast/api/contract/fold-text'
 import type { PresenceState } from '@holdfast/api/contract/frames'
-import { foldText } from '@holdfast/api/contract/name-match'
 
 export type PresenceFilter = 'all' | PresenceState['state']
 
@@ -29,9 +29,9 @@ export function sitesOf({ devices, lastSite = '' }: PresenceState): string {
   return [...new Set(devices.map((device) => device.site).filter((site) => site !== ''))].join(', ')
 }
 
-function matches(person: PresentPerson, text: string): boolean {
+function matches(person: PresentPerson, isWanted: (text: string) => boolean): boolean {
   const locations = [...person.devices.map((device) => device.name), sitesOf(person)]
-  return [person.name, person.displayName, ...locations].some((value) => foldText(value).includes(text))
+  return [person.name, person.displayName, ...locations].some(isWanted)
 }
 
 /** Who is here first, then by name. */
@@ -40,10 +40,8 @@ export function selectPresence(
   filter: PresenceFilter,
   search: string,
 ): PresentPerson[] {
-  const text = foldText(search.trim())
+  const isWanted = containing(search)
   return people
-    .filter(
-      (person) => (filter === 'all' || person.state === filter) && (text === '' || matches(person, text)),
-    )
+    .filter((person) => (filter === 'all' || person.state === filter) && matches(person, isWanted))
     .sort((a, b) => order[a.state] - order[b.state] || byName.compare(a.displayName, b.displayName))
 }

@@ -118,11 +118,13 @@ function keyRanges(cluster: Database.Database, { since, until }: SearchQuestion)
 }
 
 /** Everything is quoted, so that no input is FTS5 syntax. */
-function expression(index: Database.Database, { terms, begins, inside, mayBeVersion }: Wanted): string {
-  if (mayBeVersion) {
-    const spellings = [terms, terms.with(0, `v${terms[0]}`)]
-    return `(${spellings.map((each) => expression(index, { terms: each, length: each.length, begins, inside })).join(' OR ')})`
-  }
+function expression(index: Database.Database, wanted: Wanted): string {
+  const { terms, spelledOut, mayBeVersion } = wanted
+  const spellings = [terms, spelledOut, mayBeVersion && terms.with(0, `v${terms[0]}`)]
+  return `(${spellings.flatMap((each) => (each ? phrases(index, each, wanted) : [])).join(' OR ')})`
+}
+
+function phrases(index: Database.Database, terms: string[], { begins, inside }: Wanted): string[] {
   const last = terms.at(-1) ?? ''
   const longer = inside
     ? index
@@ -141,5 +143,5 @@ function expression(index: Database.Database, { terms, begins, inside, mayBeVers
     : []
   const quoted = (term: string) => `"${terms.with(-1, term).join(' ')}"`
   const own = completed.length > maxCompletions ? [`${quoted(last)}*`] : [last, ...completed].map(quoted)
-  return `(${[...new Set([...own, ...longer.map(quoted)])].join(' OR ')})`
+  return [...new Set([...own, ...longer.map(quoted)])]
 }

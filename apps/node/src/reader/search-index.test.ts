@@ -54,6 +54,28 @@ test.for([
   expect(find(wanted)).toEqual(snippet === null ? [] : [snippet])
 })
 
+test('each spelling finds the other, in words, phrases and exclusions', async () => {
+  const pairs = [
+    ['Kühlwasser läuft', 'Kuehlwasser laeuft'],
+    ['غرفة ٣٠٥', 'غرفه 305'],
+    ['ห้อง ๔๑๒', 'ห้อง ۴۱۲'],
+    ['کلید', 'كليد'],
+    ['تنبيـــه', 'تنبيه'],
+    ['Not\u00adstrom', 'Notstrom'],
+  ]
+  const { log, index, find } = await indexOf([...pairs.flat(), 'ΣΥΣΤΗΜΑ', 'full ـــ'])
+  await using _ = log
+  const texts = (query: string) => find(query).map((snippet) => snippet.replace(/[\u2068\u2069]/g, ''))
+  for (const pair of pairs)
+    for (const query of pair.flatMap((text) => [text, `"${text}"`]))
+      expect(texts(query).toSorted(), query).toEqual(pair.toSorted())
+  expect(find('kuehl')).toEqual(['\u2068Kuehlwasser\u2069 laeuft', '\u2068Kühlwasser\u2069 läuft'])
+  expect(texts('ΣΥΣ')).toEqual(['ΣΥΣΤΗΜΑ'])
+  for (const query of ['fuel', '"lauft kuehlwasser"', 'ـ']) expect(find(query), query).toEqual([])
+  const question = { text: 'wasser', excluded: ['läuft'], channels, offset: 0, limit: 10 }
+  expect(index.search(question).hits).toEqual([])
+})
+
 test('a long text is shown around what was found', async () => {
   const { log, find } = await indexOf([`${'before '.repeat(100)}needle${' after'.repeat(100)}`])
   await using _ = log

@@ -16,7 +16,7 @@ import { type IndexedMessage, messageTerms } from './search-terms.ts'
  */
 const chunkEntries = 500
 /** Changes whenever the same message gives other terms. */
-const format = 5
+const format = 6
 /** Longer words are looked through for shorter ones inside, as `pumpe` in `kühlwasserpumpe`. */
 const compound = /^\p{L}{6,60}$/u
 

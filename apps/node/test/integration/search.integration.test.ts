@@ -29,6 +29,8 @@ beforeAll(async () => {
   anna = await node.newPerson({ name: 'anna' })
   await people.add.mutate({ name: 'ben', displayName: 'Bén Øster', role: 'member', password: testPassword })
   await people.add.mutate({ name: 'ida', displayName: 'Ida Øster', role: 'member', password: testPassword })
+  for (const [name, displayName] of Object.entries({ taro: '田中 太郎', jm: 'Jörg Mueller' }))
+    await people.add.mutate({ name, displayName, role: 'member', password: testPassword })
   ben = await node.signIn('ben')
   ops = (await channels.create.mutate({ name: 'ops', kind: 'group', members: [anna.id, ben.id] })).id
   await channels.create.mutate({ name: 'board', kind: 'group', members: [ben.id] })
@@ -52,6 +54,7 @@ test.for<[string, string[]]>([
   ['pump from:@ben', ['pump for you', 'pump plan']],
   ['from:"ben oster" in:#ops', ['pump plan']],
   ['from:me from:ben in:ops', ['pump plan', 'pump is in:ops']],
+  ['from:田中太郎 from:太郎 from:joerg from:Müller from:me', ['pump is in:ops']],
   ['in:@ben', ['pump for you']],
   ['in:@ida', []],
   ['in:@ida,@ben', ['lunch?']],
@@ -75,6 +78,7 @@ test.for([
   ['in:#board', 'You are not in a channel called board.'],
   ['in:#nowhere', 'You are not in a channel called nowhere.'],
   ['pump -from:ben', '-from: is not supported.'],
+  ['on:gestern', 'on:gestern is not a valid date.'],
   ['before:2026-02-30', 'before:2026-02-30 is not a valid date.'],
 ] as const)('%s is rejected', async ([text, message]) => {
   await expect(find(text)).rejects.toThrow(message)
@@ -124,6 +128,14 @@ test('the command line and both SDKs take filters', async () => {
     out: '',
     err: expect.stringContaining('as typed'),
   })
+  for (const [text, reason] of [
+    ['on:gestern', 'on:gestern is not a valid date.'],
+    ['von:anna', 'von: is not a filter'],
+  ] as const)
+    expect(await run('search', text)).toMatchObject({
+      out: 'No message contains this text.\n',
+      err: expect.stringContaining(reason),
+    })
 
   const { token } = await node.owner.api.tokens.create.mutate({ name: 'bot', channels: [ops], can: ['read'] })
   const sdk = await connect({ url: node.url, ca: node.ca, token })

@@ -1,7 +1,7 @@
 /** The parser of dates, times of day, and both together. A date is `YYYY-MM-DD`, and a time of day `HH:MM`. No schemas here. */
 
 import { HoldfastError } from './errors.ts'
-import { foldText } from './name-match.ts'
+import { foldText } from './fold-text.ts'
 import { joinTexts, msg, type NodeText } from './node-text.ts'
 import {
   instantAt,

@@ -1,6 +1,12 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { filterText, parseSearchQuery, queryTokens, type SearchQuery } from './search-query.ts'
+import {
+  filterText,
+  parseSearchQuery,
+  queryTokens,
+  type SearchQuery,
+  unknownFilterIn,
+} from './search-query.ts'
 
 const empty: SearchQuery = {
   words: '',
@@ -28,7 +34,13 @@ test.for<[string, Partial<SearchQuery>]>([
   ['before:2026-02-29', { problem: { filter: 'before', value: '2026-02-29' } }],
   ['after:3/4/2026 has:link', { problem: { filter: 'after', value: '3/4/2026' } }],
   ['on:2026-03-01 ON:Today', { on: ['2026-03-01', 'today'] }],
-  ['on:call on:1', { words: 'on:call on:1' }],
+  ['"on:call"', { words: '"on:call"' }],
+  ...['gestern', '1.3.', '2026年3月2日'].map((value): [string, Partial<SearchQuery>] => [
+    `on:${value}`,
+    { problem: { filter: 'on', value } },
+  ]),
+  ['on:２０２６－０３－０２ on:٢٠٢٦-٠٣-٠٢ on:tomorrow', { on: ['2026-03-02', '2026-03-02', 'tomorrow'] }],
+  ['ｆｒｏｍ：田中太郎 has：file', { from: ['田中太郎'], hasFile: true }],
   ['on:1/3/2026', { problem: { filter: 'on', value: '1/3/2026' } }],
   ['pump -test -“dry run” -P-101 -泵', { words: 'pump', excluded: ['test', 'dry run', 'P-101', '泵'] }],
   ['in:ops -test', { in: ['ops'], excluded: ['test'] }],
@@ -99,4 +111,9 @@ test('property: the tokens of any text cover all of it except white space, in or
     const query = parseSearchQuery(text)
     expect([...query.from, ...query.in], text).not.toContain('')
   }
+})
+
+test('a word is reported as an unknown filter only if it looks like one', () => {
+  expect(['pump von:anna', 'من：آنا'].map(unknownFilterIn)).toEqual(['von', 'من'])
+  expect(unknownFilterIn('from:anna https://x 12:30 C:logs note: "von:anna"')).toBeUndefined()
 })

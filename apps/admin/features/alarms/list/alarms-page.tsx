@@ -28,8 +28,9 @@ import type { OnScreenListener } from './use-on-screen.ts'
 
 const pageRows = faultLimits.defaultRows
 
-function showWall({ state }: ListAddress): void {
-  changeList({ wall: 1, state: state === 'ended' ? undefined : state })
+/** A wall display starts from a bookmark, which must therefore have the search words. */
+function showWall({ state, text }: ListAddress): void {
+  changeList({ wall: 1, text, state: state === 'ended' ? undefined : state })
   void document.documentElement.requestFullscreen?.().catch(() => {})
 }
 

@@ -1,8 +1,9 @@
-/** The list's filters and page, which are kept in the address. */
+/** The list's filters and page, which are kept in the address. Of search words it has only a key, unless the wall view adds `text`. */
 import { type FaultState, faultStates } from '@holdfast/api/contract/fault-list'
 import { limits } from '@holdfast/api/contract/limits'
 import type { Priority } from '@holdfast/api/contract/names'
 import { changeQuery, usePageQuery } from '../../../lib/navigation/page-query.ts'
+import { useSearchWords } from '../../../session/use-search-words.ts'
 import { priorityNames } from '../card/state-label.tsx'
 import type { ListQuery } from './merge-faults.ts'
 
@@ -20,7 +21,13 @@ export interface ListAddress {
 
 const maxPage = 10_000
 
-export const noFilters = { priority: undefined, conversation: undefined, source: undefined, text: undefined }
+export const noFilters = {
+  priority: undefined,
+  conversation: undefined,
+  source: undefined,
+  text: undefined,
+  search: undefined,
+}
 
 export const isFiltered = ({ priority, conversation, source, text }: ListAddress): boolean =>
   Boolean(priority ?? conversation ?? source ?? text)
@@ -28,13 +35,14 @@ export const isFiltered = ({ priority, conversation, source, text }: ListAddress
 export function useListAddress(): ListAddress {
   const query = usePageQuery()
   const get = (name: string) => query.get(name)?.trim() || undefined
+  const words = useSearchWords('search') || undefined
   const page = Number(get('page'))
   return {
     state: faultStates.find((each) => each === get('state')),
     priority: (Object.keys(priorityNames) as Priority[]).find((each) => each === get('priority')),
     conversation: get('conversation'),
     source: get('source'),
-    text: get('text')?.slice(0, limits.searchLength),
+    text: get('text')?.slice(0, limits.searchLength) ?? words,
     page: Number.isInteger(page) && page > 1 ? Math.min(page, maxPage) : 1,
     before: get('before'),
   }
@@ -47,7 +55,7 @@ export const filtersOf = ({ state, priority, conversation, source, text }: ListA
 
 /** Any change other than of the page returns to the first page. */
 export function changeList(
-  changes: Partial<ListAddress> & { wall?: 1 | undefined },
+  changes: Partial<ListAddress> & { wall?: 1 | undefined; search?: string | undefined },
   { replace = false } = {},
 ): void {
   const query = new URLSearchParams(location.search)

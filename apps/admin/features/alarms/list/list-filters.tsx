@@ -9,6 +9,7 @@ import { useSettled } from '../../../components/hooks/use-settled.ts'
 import { formatNumber } from '../../../lib/format.ts'
 import { channelTitle } from '../../../live/channels/channel-looks.tsx'
 import { useLive } from '../../../live/use-messaging.tsx'
+import { useKeepSearch } from '../../../session/use-search-words.ts'
 import { priorityNames, stateNames } from '../card/state-label.tsx'
 import css from './list.module.css'
 import { changeList, isFiltered, type ListAddress, noFilters } from './list-address.ts'
@@ -93,7 +94,11 @@ export function ListFilters({ address, sources = [] }: { address: ListAddress; s
 function SearchField({ text }: { text: string }) {
   const [draft, setDraft] = useState(text)
   const settled = useSettled(draft).trim()
-  const apply = useEffectEvent(() => settled !== text && changeList({ text: settled }, { replace: true }))
+  const keepSearch = useKeepSearch()
+  const apply = useEffectEvent(async () => {
+    if (settled === text) return
+    changeList({ text: undefined, search: settled && (await keepSearch(settled)) }, { replace: true })
+  })
   const follow = useEffectEvent(() => text !== settled && setDraft(text))
   // biome-ignore lint/correctness/useExhaustiveDependencies: after each pause in typing
   useEffect(() => void apply(), [settled])
@@ -102,6 +107,7 @@ function SearchField({ text }: { text: string }) {
   return (
     <input
       type="search"
+      autoComplete="off"
       dir="auto"
       aria-label={t`Search alarms`}
       placeholder={t`Search alarms`}

@@ -1,6 +1,6 @@
 'use client'
 import type { EscalationTarget } from '@holdfast/api/contract/alarm-policy'
-import { foldText } from '@holdfast/api/contract/name-match'
+import { containing } from '@holdfast/api/contract/fold-text'
 import { allowed } from '@holdfast/api/contract/policy'
 import { t } from '@lingui/core/macro'
 import { TextInput } from '@patternfly/react-core'
@@ -43,9 +43,9 @@ function useCandidates(saved: EscalationTarget[]): EscalationTarget[] {
 
 export function TargetsField(props: { field: FormField<EscalationTarget[]>; saved: EscalationTarget[] }) {
   const [text, setText] = useState('')
-  const wanted = foldText(text.trim().replace(/^[#@]/, ''))
+  const isWanted = containing(text.trim().replace(/^[#@]/, ''))
   const matches = useCandidates(props.saved)
-    .filter((target) => foldText(`${targetTitle(target)} ${target.name ?? ''}`).includes(wanted))
+    .filter((target) => isWanted(`${targetTitle(target)} ${target.name ?? ''}`))
     .slice(0, shownTargets)
   return (
     <CustomField

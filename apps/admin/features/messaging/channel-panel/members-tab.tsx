@@ -1,6 +1,6 @@
 'use client'
 import type { ChannelMembership } from '@holdfast/api/contract/channels'
-import { foldText } from '@holdfast/api/contract/name-match'
+import { containing } from '@holdfast/api/contract/fold-text'
 import { addMembersRefusal, memberChangeRefusal } from '@holdfast/api/contract/permissions/channels'
 import { mayDisconnect } from '@holdfast/api/contract/permissions/sources'
 import { plural, t } from '@lingui/core/macro'
@@ -44,12 +44,12 @@ export function MembersTab({ detail }: Pick<MembersProps, 'detail'>) {
   const mayManage = memberChangeRefusal(user, detail) === null
   const [text, setText] = useState('')
   const typed = text.trim().replace(/^@/, '')
-  const wanted = foldText(typed)
+  const isWanted = containing(typed)
   const query = useMemberPage(detail, typed, { offset: 0, limit: maxShown })
   const page = isPaged(detail) ? query.data : undefined
   const loaded = new Map([...detail.members, ...(page?.rows ?? [])].map((member) => [member.id, member]))
   const found = [...loaded.values()]
-    .filter(({ name, displayName }) => wanted === '' || foldText(`${displayName} ${name}`).includes(wanted))
+    .filter(({ name, displayName }) => isWanted(`${displayName} ${name}`))
     .sort((a, b) => managersFirst(a, b) || a.displayName.localeCompare(b.displayName))
   const total = page?.total ?? (isPaged(detail) ? detail.memberCount : found.length)
   const hidden = total - maxShown
@@ -73,7 +73,7 @@ export function MembersTab({ detail }: Pick<MembersProps, 'detail'>) {
           {t`Add people or groups`}
         </ActionRow>
       )}
-      {detail.groups.length > 0 && wanted === '' && <Groups detail={detail} mayManage={mayManage} />}
+      {detail.groups.length > 0 && typed === '' && <Groups detail={detail} mayManage={mayManage} />}
       <ul aria-label={t`Members`} className={css.list}>
         {found.slice(0, maxShown).map((member) => (
           <li key={member.id}>

@@ -1,8 +1,8 @@
 /** Whom a mention can name: suggestions for the composer, and the names in a draft that the message will not reach. */
 
 import type { DutyRoleView } from '@holdfast/api/contract/duty'
+import { spellingsOf } from '@holdfast/api/contract/fold-text'
 import { channelAliases, channelMention, findMentions } from '@holdfast/api/contract/mentions'
-import { foldText } from '@holdfast/api/contract/name-match'
 
 interface Person {
   id: string
@@ -37,11 +37,13 @@ export function candidatesFor(
   query: string,
   { me, members, people, groups, roles = [] }: Audience,
 ): Candidate[] {
-  const typed = foldText(query)
+  const spellings = spellingsOf(query)
+  const [typed = ''] = spellings
   const matches = (...texts: string[]) =>
     texts
-      .map(foldText)
-      .some((text) => [text, ...text.split(/[\s._-]+/)].some((word) => word.startsWith(typed)))
+      .flatMap(spellingsOf)
+      .flatMap((text) => [text, ...text.split(/[\s._-]+/)])
+      .some((word) => spellings.some((each) => word.startsWith(each)))
   const found = (all: readonly Person[], kind: 'member' | 'outsider') =>
     all
       .filter(({ name, displayName }) => name !== channelMention && matches(name, displayName))

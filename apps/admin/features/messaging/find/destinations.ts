@@ -20,9 +20,9 @@ export interface Destination {
 }
 
 const types: Destination['type'][] = ['conversation', 'person', 'open']
-const folded = new WeakMap<Destination, string[][]>()
+const folded = new WeakMap<Destination, string[][][]>()
 
-function rankOf(typed: readonly string[], destination: Destination): number {
+function rankOf(typed: readonly string[][], destination: Destination): number {
   const names = folded.get(destination) ?? [destination.title, destination.name ?? ''].map(nameWords)
   folded.set(destination, names)
   return Math.max(...names.map((name) => matchRank(typed, name)))
@@ -37,7 +37,7 @@ export function findDestinations(
   text: string,
   visited: readonly string[] = [],
 ): Destination[] {
-  const typed = nameWords(text)
+  const typed = nameWords(text).filter((words) => words.length > 0)
   const sigil = /^\s*([@#])/.exec(text)?.[1]
   if (typed.length === 0 && sigil === undefined && text.trim() !== '') return []
   // The open conversation comes last, so that Enter returns to the previous one.

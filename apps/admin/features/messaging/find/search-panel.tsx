@@ -2,7 +2,7 @@
 import { datesOf } from '@holdfast/api/contract/date-text'
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
-import { parseSearchQuery, type QueryProblem } from '@holdfast/api/contract/search-query'
+import { parseSearchQuery, type QueryProblem, unknownFilterIn } from '@holdfast/api/contract/search-query'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { type KeyboardEvent, useEffect, useRef, useState } from 'react'
@@ -13,7 +13,8 @@ import { comboboxProps } from '../../../components/headless/option.ts'
 import { OptionList } from '../../../components/headless/option-list.tsx'
 import { useSettled } from '../../../components/hooks/use-settled.ts'
 import { failureOf } from '../../../lib/errors.ts'
-import { changeQuery, usePageQuery } from '../../../lib/navigation/page-query.ts'
+import { changeQuery } from '../../../lib/navigation/page-query.ts'
+import { useKeepSearch, useSearchWords } from '../../../session/use-search-words.ts'
 import { DestinationRow } from './destination-row.tsx'
 import { type Destination, findDestinations } from './destinations.ts'
 import find from './find.module.css'
@@ -24,12 +25,11 @@ import { useDestinations, useGoTo } from './use-destinations.ts'
 
 const maxNameMatches = 4
 
-/** The query is in the address, so that Back returns to the results after a phone has opened one. */
-function putInAddress(query: string): void {
+/** The query's key is in the address, so that Back returns to the results after a phone has opened one. */
+function putInAddress(key: string): void {
   const address = new URL(window.location.href)
-  if (address.searchParams.get('panel') !== 'search' || (address.searchParams.get('q') ?? '') === query)
-    return
-  address.searchParams.set('q', query)
+  if (address.searchParams.get('panel') !== 'search') return
+  address.searchParams.set('query', key)
   changeQuery(address, { replace: true })
 }
 
@@ -47,7 +47,12 @@ function moveThroughResults(event: KeyboardEvent<HTMLElement>): void {
 }
 
 export function SearchPanel({ channel }: { channel: ChannelState | undefined }) {
-  const query = (usePageQuery().get('q') ?? '').slice(0, limits.searchLength).trim()
+  const query = useSearchWords('query')
+  return query !== null && <Search channel={channel} query={query.slice(0, limits.searchLength).trim()} />
+}
+
+function Search({ channel, query }: { channel: ChannelState | undefined; query: string }) {
+  const keepSearch = useKeepSearch()
   const [text, setText] = useState(query)
   const input = useRef<HTMLInputElement>(null)
   const submitted = useRef<string>(null)
@@ -59,8 +64,9 @@ export function SearchPanel({ channel }: { channel: ChannelState | undefined }) 
     input.current?.focus()
   }, [query])
   const submit = useRef((next: string) => {
+    if (submitted.current === next.trim()) return
     submitted.current = next.trim()
-    putInAddress(next.trim())
+    void keepSearch(next.trim()).then(putInAddress)
   }).current
   const settled = useSettled(text)
   // A half-typed filter would only produce errors.
@@ -73,6 +79,7 @@ export function SearchPanel({ channel }: { channel: ChannelState | undefined }) 
   const destinations = useDestinations()
   const options = useCompletions(text, destinations, change)
   const { words, problem } = parseSearchQuery(query)
+  const unknown = unknownFilterIn(query)
   return (
     <SidePanel title={t`Search`} onKeyDown={moveThroughResults}>
       <search className={css.top}>
@@ -114,6 +121,11 @@ export function SearchPanel({ channel }: { channel: ChannelState | undefined }) 
       ) : (
         query !== '' && (
           <>
+            {unknown !== undefined && (
+              <p className={css.note} role="status">
+                {t`“${{ name: unknown }}:” is not a filter, so it is searched for as text. The filters are listed above.`}
+              </p>
+            )}
             {words === query && <NameMatches found={findDestinations(destinations, words)} />}
             <SearchResults query={query} />
           </>
@@ -130,7 +142,7 @@ function problemText({ filter, value }: QueryProblem): string {
     return t`“${value}” is ambiguous. Write ${first} or ${second}.`
   return filter === 'has'
     ? t`“has:${value}” is not a filter. Use has:file, or put the text in quotes to search for it.`
-    : t`“${value}” is not a valid date. Use YYYY-MM-DD, “today” or “yesterday”.`
+    : t`“${value}” is not a valid date. Use YYYY-MM-DD, “today” or “yesterday”, or put the text in quotes to search for it.`
 }
 
 function NameMatches({ found }: { found: Destination[] }) {

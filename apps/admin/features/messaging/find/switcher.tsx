@@ -12,6 +12,7 @@ import { useOverlay } from '../../../components/dialogs/overlays.ts'
 import { useHeadless } from '../../../components/headless/load.ts'
 import { comboboxProps, type Option } from '../../../components/headless/option.ts'
 import { failureOf } from '../../../lib/errors.ts'
+import { useKeepSearch } from '../../../session/use-search-words.ts'
 import { DestinationRow } from './destination-row.tsx'
 import { findDestinations } from './destinations.ts'
 import css from './find.module.css'
@@ -43,6 +44,7 @@ export function Switcher({ visited, onOpen, onClose }: SwitcherProps) {
     onOpen(channel)
   })
   const query = text.trim()
+  const keepSearch = useKeepSearch()
   const found = findDestinations(useDestinations(), text, visited).slice(0, maxRows)
   const options: Option[] = [
     ...found.map((each) => ({
@@ -70,7 +72,7 @@ export function Switcher({ visited, onOpen, onClose }: SwitcherProps) {
       ),
       choose: () => {
         close()
-        openPanel('search', query === '' ? {} : { q: query })
+        void keepSearch(query).then((key) => openPanel('search', { query: key }))
       },
     },
   ]

@@ -1,5 +1,5 @@
 'use client'
-import { foldText } from '@holdfast/api/contract/name-match'
+import { containing } from '@holdfast/api/contract/fold-text'
 import { t } from '@lingui/core/macro'
 import { useId, useState } from 'react'
 import { isInputMethodKey } from '../../../components/chat/input-method.ts'
@@ -54,9 +54,9 @@ interface RecipientFieldProps {
 export function RecipientField({ chosen, onChoose }: RecipientFieldProps) {
   const group = useId()
   const [text, setText] = useState('')
-  const wanted = foldText(text.trim().replace(/^[#@]/, ''))
+  const isWanted = containing(text.trim().replace(/^[#@]/, ''))
   const matches = useRecipients()
-    .filter(({ title, name }) => foldText(`${title} ${name}`).includes(wanted))
+    .filter(({ title, name }) => isWanted(`${title} ${name}`))
     .slice(0, shownRecipients)
   return (
     <div>

@@ -1,6 +1,12 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { messagesSearch, type SearchHit } from '@holdfast/api/contract/messages'
-import { parseSearchQuery, queryTokens, withJoinedFilters } from '@holdfast/api/contract/search-query'
+import {
+  filterNames,
+  parseSearchQuery,
+  queryTokens,
+  unknownFilterIn,
+  withJoinedFilters,
+} from '@holdfast/api/contract/search-query'
 import { localTimeZone } from '@holdfast/api/contract/time-zone'
 import type { Command } from 'commander'
 import { integer, matching } from '../arguments.ts'
@@ -59,6 +65,7 @@ async function search(text: string, flags: SearchFlags): Promise<void> {
     problem !== null ||
     queryTokens(withJoinedFilters(text)).some(({ filter, value }) => filter !== null && value !== '')
   const pages: SearchPage[] = []
+  let isUnderstood = true
   // Scripts may search for text that looks like a filter. Read as text, `-word` would find the excluded messages.
   if (!hasFilters || (flags.literal ?? excluded.length === 0)) pages.push(await find(false))
   try {
@@ -66,6 +73,7 @@ async function search(text: string, flags: SearchFlags): Promise<void> {
   } catch (error) {
     const isInvalid = error instanceof HoldfastError && ['not-found', 'bad-request'].includes(error.code)
     if (!isInvalid || flags.literal === false) throw error
+    isUnderstood = false
     note(`${error.message} Searching for the text as typed.`)
     if (pages.length === 0) pages.push(await find(false))
   }
@@ -77,7 +85,13 @@ async function search(text: string, flags: SearchFlags): Promise<void> {
         `${bold(hit.channelTitle)} ${dim(`${hit.seq || '(queued)'}  ${dateTime(hit.at)}`)}  ${hit.fromName}: ${marked(hit.snippet)}`,
       )
   }
-  if (hits.length === 0 && !flags.json) print('No messages found.')
+  const unknown = flags.literal ? undefined : unknownFilterIn(text)
+  if (hits.length === 0 && unknown !== undefined) {
+    const known = filterNames.map((name) => `${name}:`).join(' ')
+    note(`${unknown}: is not a filter, so it was searched for as text. The filters are ${known}`)
+  }
+  if (hits.length === 0 && !flags.json)
+    print(isUnderstood && unknown === undefined ? 'No messages found.' : 'No message contains this text.')
   if (more) note('There are more results. Narrow the search or raise --limit.')
   if (lag > 0) note(lagText(lag))
 }

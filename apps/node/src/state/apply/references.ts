@@ -2,7 +2,6 @@
  * The one place that ends or rewrites the copies of a message or a name (../references/DESIGN.md). Each change is an `edit` or
  * `delete` entry, which clients, edge nodes, webhooks and the search index follow like any other.
  */
-import { isDeepStrictEqual } from 'node:util'
 import type { ForwardedQuote } from '@holdfast/api/contract/forwarding'
 import type { MessageData } from '@holdfast/api/contract/message-data'
 import { inEnglish, joinTexts, type NodeText } from '@holdfast/api/contract/node-text'
@@ -166,8 +165,9 @@ function refreshForward(applying: Applying, row: EntryRow, data: MessageData, qu
   const stored = { quote, files: filesOf(row), format: data.format }
   const current = currentForward(applying, stored, row)
   const body = bodyWith(row.body, current.quote)
-  if (body === row.body && isDeepStrictEqual(current, stored)) return
-  if (current.files.length < stored.files.length) {
+  const losesFiles = current.files.length < stored.files.length
+  if (body === row.body && current.quote.ended === quote.ended && !losesFiles) return
+  if (losesFiles) {
     const files = current.files.length === 0 ? null : JSON.stringify(current.files)
     applying.run('UPDATE message SET files = ? WHERE key = ?', files, row.key)
     if (files === null) releaseFiles(applying, row.key, row.key + 1)

@@ -1,7 +1,7 @@
 'use client'
 import type { DutyPerson, DutyRoleView } from '@holdfast/api/contract/duty'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
-import { foldText } from '@holdfast/api/contract/name-match'
+import { containing } from '@holdfast/api/contract/fold-text'
 import { t } from '@lingui/core/macro'
 import { TextInput } from '@patternfly/react-core'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
@@ -45,10 +45,9 @@ interface PeopleFieldProps extends FieldProps<DutyPerson[]> {
 export function PeopleField({ role, ...props }: PeopleFieldProps) {
   const { data, error } = useQuery(trpc.channels.get.queryOptions({ id: role.channel?.id ?? '' }))
   const [text, setText] = useState('')
-  const wanted = foldText(text.trim())
+  const isWanted = containing(text)
   const members = (data?.members ?? []).filter(
-    (each) =>
-      !each.isProgram && !each.isSuspended && foldText(`${each.displayName} ${each.name}`).includes(wanted),
+    (each) => !each.isProgram && !each.isSuspended && isWanted(`${each.displayName} ${each.name}`),
   )
   return (
     <CustomField {...props}>
@@ -73,7 +72,7 @@ export function PeopleField({ role, ...props }: PeopleFieldProps) {
               onKeyDown={(event) => {
                 if (event.key !== 'Enter') return
                 event.preventDefault()
-                if (wanted !== '' && matches[0]) add(matches[0])
+                if (text.trim() !== '' && matches[0]) add(matches[0])
               }}
             />
             <div className={css.matches}>

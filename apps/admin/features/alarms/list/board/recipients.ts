@@ -1,5 +1,5 @@
 import type { AlarmRecipient } from '@holdfast/api/contract/alarm-state'
-import { foldText } from '@holdfast/api/contract/name-match'
+import { containing } from '@holdfast/api/contract/fold-text'
 import { statuses, statusOf } from '@holdfast/api/contract/recipient-status'
 
 export type RecipientFilter = 'all' | 'waiting' | 'acknowledged' | 'unreachable'
@@ -25,10 +25,10 @@ const compareSites = (a: { site: string | null }, b: { site: string | null }) =>
 
 /** The selected recipients of each status, by site and name. */
 export function byStatus(recipients: readonly AlarmRecipient[], { filter, search, site }: Selection) {
-  const wanted = foldText(search.trim())
+  const isWanted = containing(search)
   const selected = recipients
     .filter((each) => filters[filter](each) && (site === undefined || each.site === site))
-    .filter((each) => foldText(`${each.displayName} ${each.person}`).includes(wanted))
+    .filter((each) => isWanted(`${each.displayName} ${each.person}`))
     .sort((a, b) => compareSites(a, b) || compare(a.displayName, b.displayName))
   const groups = Map.groupBy(selected, statusOf)
   return statuses

@@ -1,8 +1,9 @@
 import { setImmediate } from 'node:timers/promises'
 import type { Caller, ListQuery, Page } from '@holdfast/api/contract/calls'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
+import { containing } from '@holdfast/api/contract/fold-text'
 import type { GroupCreate, GroupUpdate, GroupView, MembersInput } from '@holdfast/api/contract/groups'
-import { findByName, searchText } from '@holdfast/api/contract/name-text'
+import { findByName } from '@holdfast/api/contract/name-text'
 import type {
   CsvImport,
   NamesQuery,
@@ -65,7 +66,7 @@ export class PeopleService {
 
   async list(query: PeopleQuery, caller: Caller): Promise<Page<PersonView>> {
     const { status, role, isProgram } = query
-    const hasName = matchName(query.text ?? '')
+    const hasName = nameFilter(query.text ?? '')
     const found = this.o.directory.people
       .sorted(nameOrder)
       .filter(
@@ -301,9 +302,9 @@ export class GroupsService {
   }
 
   async list(query: ListQuery, caller?: Caller): Promise<Page<GroupView>> {
-    const text = searchText(query.text ?? '')
+    const isWanted = containing(query.text ?? '')
     const found = [...this.directory.groups.values()]
-      .filter((g) => searchText(g.name).includes(text) || searchText(g.description).includes(text))
+      .filter((g) => isWanted(g.name) || isWanted(g.description))
       .sort((a, b) => (a.name < b.name ? -1 : 1))
     return {
       rows: found
@@ -418,11 +419,3 @@ export const peoplePart = (o: Omit<PeopleOptions, 'devices'>): Part => ({
     groups: new GroupsService(o.directory, o.proposer),
   },
 })
-
-/** A keyboard may lack the accents of a colleague's name. */
-const withoutAccents = (text: string): string =>
-  searchText(text)
-    .normalize('NFD')
-    .replace(/[\u0300-\u036f]/g, '')
-    .normalize('NFC')
-const matchName = nameFilter(withoutAccents)

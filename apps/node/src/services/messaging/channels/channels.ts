@@ -34,10 +34,11 @@ import type { ChannelRecord, Directory, PersonRecord } from '../../../state/dire
 import { nameOrder } from '../../../state/directory-indexes.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
 import { refuseLookAlike } from '../../../trust/look-alikes.ts'
+import { nameFilter } from '../../identity/people/name-filter.ts'
 import { groupIds, personIds } from '../../identity/people/people.ts'
 import { type ChannelViews, isFound } from './channel-views.ts'
 import { demandProvisional, findDirectGroup, openDirect } from './direct-channels.ts'
-import { callerAndManagers, matchMember, memberViews, sortedMembers } from './member-list.ts'
+import { callerAndManagers, memberViews, sortedMembers } from './member-list.ts'
 import { archiveRefusal, demandCreator, mayCreate } from './self-service.ts'
 
 /** Channels: who talks with whom, and for how long it is kept. */
@@ -106,7 +107,7 @@ export class ChannelsService implements Part {
     caller: Caller,
   ): Promise<Page<ChannelMember>> {
     const channel = this.visible(id, caller)
-    const hasName = matchMember(text)
+    const hasName = nameFilter(text)
     const found = sortedMembers(this.directory, channel).filter(
       (each) => (person === undefined || each.id === person) && hasName(each),
     )

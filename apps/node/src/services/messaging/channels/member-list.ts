@@ -1,18 +1,14 @@
 /** A channel's members for the API: all, or a selection. */
 
 import type { ChannelMember } from '@holdfast/api/contract/channels'
-import { foldText } from '@holdfast/api/contract/name-match'
 import { isBuiltInSender } from '../../../state/built-in-programs.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { nameOrder } from '../../../state/directory-indexes.ts'
 import { isUnassigned } from '../../../state/program-channels.ts'
-import { nameFilter } from '../../identity/people/name-filter.ts'
 import type { ChannelViews } from './channel-views.ts'
 
 /** Sorting costs about this many times as much per person as filtering the sorted directory. */
 const sortCost = 10
-
-export const matchMember = nameFilter(foldText)
 
 const displayOrder = (a: PersonRecord, b: PersonRecord): number =>
   a.displayName.localeCompare(b.displayName, 'en') || nameOrder(a, b)

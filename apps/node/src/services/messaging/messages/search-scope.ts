@@ -1,8 +1,9 @@
 /** Resolves the filters of a search query to channels, senders and times. */
 
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { unspaced } from '@holdfast/api/contract/mentions'
 import type { MessagesSearch } from '@holdfast/api/contract/messages'
-import { nameWords } from '@holdfast/api/contract/name-match'
+import { inAnySpelling, nameWords } from '@holdfast/api/contract/name-match'
 import { findByName } from '@holdfast/api/contract/name-text'
 import { msg } from '@holdfast/api/contract/node-text'
 import { parseSearchQuery, problemText, withJoinedFilters } from '@holdfast/api/contract/search-query'
@@ -13,6 +14,7 @@ import { timeRangeOf } from './search-days.ts'
 
 /** Login names that the error for an ambiguous name lists. */
 const namedMatches = 5
+const isUnspaced = new RegExp(`^${unspaced}+$`, 'u')
 
 export interface SearchScope extends SearchFilters {
   /** Only channels that the user is a member of. */
@@ -60,7 +62,7 @@ class Names {
   readonly #directory: Directory
   readonly #me: PersonRecord
   readonly #own: readonly ChannelRecord[]
-  #displayNames: { person: PersonRecord; words: string[] }[] | undefined
+  #displayNames: { person: PersonRecord; words: string[][] }[] | undefined
 
   constructor(directory: Directory, me: PersonRecord, own: readonly ChannelRecord[]) {
     this.#directory = directory
@@ -99,20 +101,28 @@ class Names {
     )
   }
 
-  /** By login name, then by the whole display name, then by some of its words. */
+  /** By login name, then by the whole display name, then by some of its words, which need no spaces in scripts such as Japanese. */
   #person(typed: string): PersonRecord | undefined {
     if (typed.toLowerCase() === 'me') return this.#me
     const name = typed.replace(/^@/, '')
     const exact = this.#directory.findPerson(name)
     if (exact !== undefined && this.#isVisible(exact)) return exact
     const wanted = nameWords(name)
-    if (wanted.length === 0) return undefined
+    if (wanted[0]?.length === 0) return undefined
     this.#displayNames ??= [...this.#directory.people.values()]
       .filter((person) => this.#isVisible(person))
       .map((person) => ({ person, words: nameWords(person.displayName) }))
-    const partial = this.#displayNames.filter(({ words }) => wanted.every((word) => words.includes(word)))
-    const whole = partial.filter(({ words }) => words.length === wanted.length)
-    const found = whole.length > 0 ? whole : partial
+    const where = (test: Parameters<typeof inAnySpelling>[2]) =>
+      this.#displayNames?.filter(({ words }) => inAnySpelling(wanted, words, test)) ?? []
+    const whole = where(
+      (parts, words) =>
+        parts.join('') === words.join('') ||
+        (parts.length === words.length && parts.every((part) => words.includes(part))),
+    )
+    const isPart = (part: string, words: string[]) =>
+      words.includes(part) || (isUnspaced.test(part) && words.join('').includes(part))
+    const found =
+      whole.length > 0 ? whole : where((parts, words) => parts.every((part) => isPart(part, words)))
     if (found.length <= 1) return found[0]?.person
     const logins = found.slice(0, namedMatches).map(({ person }) => `@${person.name}`)
     throw new HoldfastError(

@@ -2,7 +2,7 @@
 import { addDays } from '@holdfast/api/contract/date-text'
 import type { DutyCellProblem, DutyPlan } from '@holdfast/api/contract/duty'
 import { dutyLimits } from '@holdfast/api/contract/duty-limits'
-import { foldText } from '@holdfast/api/contract/name-match'
+import { containing, foldText } from '@holdfast/api/contract/fold-text'
 import { t } from '@lingui/core/macro'
 import { type KeyboardEvent, useState } from 'react'
 import { dateTitle } from '../../../../../live/duty/zoned-time.ts'
@@ -102,11 +102,11 @@ function Suggestions({
   onChange: (text: string) => void
 }) {
   const typed = text.split(/[,;+]/).map((part) => part.trim())
-  const last = foldText(typed.at(-1) ?? '')
-  const isComplete = names.some(({ name }) => foldText(name) === last)
+  const last = typed.at(-1) ?? ''
+  const isComplete = names.some(({ name }) => foldText(name) === foldText(last))
   const kept = (isComplete ? typed : typed.slice(0, -1)).filter((part) => part !== '')
   const matches = names.filter(
-    ({ name, label }) => !kept.includes(name) && (isComplete || foldText(`${name} ${label}`).includes(last)),
+    ({ name, label }) => !kept.includes(name) && (isComplete || containing(last)(`${name} ${label}`)),
   )
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll it
