@@ -3,7 +3,7 @@ import { type MessageRef, queuedRevision, refOf } from '@holdfast/api/client/que
 import { isTimeCritical } from '@holdfast/api/client/text-first'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import type { FileView } from '@holdfast/api/contract/files'
-import { ownText } from '@holdfast/api/contract/forwarding'
+import { forwardBody, ownText } from '@holdfast/api/contract/forwarding'
 import type { ChannelState, Entry } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 /** Writing below a list of messages, for a channel and for a thread: the composer, the actions on messages, and their dialogs. */
@@ -91,7 +91,9 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
       },
       edit: (entry: Changeable) => {
         const { from, id, seq, body, data } = entry
-        const withoutCaption = fileNames(entry.unsent?.attachments ?? entry.files ?? [])
+        const withoutCaption = data?.forwarded
+          ? forwardBody({ ...data.forwarded, comment: '' })
+          : fileNames(entry.unsent?.attachments ?? entry.files ?? [])
         // The node keeps a forward's quote.
         const text = data?.forwarded ? ownText(body) : body === withoutCaption ? '' : body
         const message = { from, id, ...(seq !== undefined && { seq }) }
