@@ -81,6 +81,10 @@ test('search completes filters, pages and opens a result beside the list', async
   await hits.last().getByRole('button').click()
   await expect(message(page, 'Pump 0 was')).toBeFocused()
   await expect(hits.last().getByRole('button')).toHaveAttribute('aria-current', 'true') // SHOT context
+  await page.locator('article').last().scrollIntoViewIfNeeded()
+  await expect(message(page, 'Pump 0 was')).not.toBeInViewport()
+  await hits.last().getByRole('button').click()
+  await expect(message(page, 'Pump 0 was')).toBeInViewport()
 
   await resize(page, { width: 390, height: 780 })
   await hits.first().getByRole('button').click()

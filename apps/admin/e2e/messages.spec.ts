@@ -89,6 +89,18 @@ test('two people talk live: typing, delivery, reading, replies, edits and deleti
     await ana.page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
     await expect(composer).toContainText('This message was deleted.')
   })
+
+  await test.step('regression: the rows stay in place between mouse-down and mouse-up', async () => {
+    for (const text of ['First', 'Second', 'Third']) await write(ana.page, channel.name, `${text} valve`)
+    await write(ben.page, channel.name, 'Which one?')
+    await message(ana.page, 'Second valve').click()
+    await expect(message(ana.page, 'Second valve').getByRole('button', { name: /by \d of 2/ })).toBeVisible()
+    await message(ana.page, 'Which one?').hover()
+    await message(ana.page, 'Which one?')
+      .getByRole('button', { name: 'Reply', exact: true })
+      .click({ delay: 100 })
+    await expect(ana.page.locator('[data-region=textarea]')).toContainText('Reply to Ben Osei')
+  })
 })
 
 test('a pinned message is in the header of everybody, who go to it from there, until it is unpinned', async ({
@@ -104,6 +116,7 @@ test('a pinned message is in the header of everybody, who go to it from there, u
   await chooseAction(message(ana.page, 'at six'), 'Pin')
 
   const pins = ben.page.getByRole('button', { name: 'Show 1 pinned message' })
+  await expect(message(ben.page, 'at six')).toContainText('Pinned')
   const choose = async () => {
     await pins.click()
     await ben.page.getByRole('dialog').getByRole('button', { name: 'The gate opens at six.' }).click()
@@ -114,6 +127,7 @@ test('a pinned message is in the header of everybody, who go to it from there, u
 
   await chooseAction(message(ben.page, 'at six'), 'Unpin')
   await expect(pins).toBeHidden()
+  await expect(message(ben.page, 'at six')).not.toContainText('Pinned')
   await expect(ana.page.getByRole('button', { name: 'Show 1 pinned message' })).toBeHidden()
 })
 
@@ -189,6 +203,18 @@ test('a person who was away finds the unread line, reads upwards page by page, a
     await chooseAction(message(ana.page, /Reading 1 of the gauge/), 'Delete')
     await ana.page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
     await expect(composer).toContainText('This message was deleted.')
+  })
+
+  await test.step('regression: the rows stay in place between mouse-down and mouse-up', async () => {
+    for (const text of ['First', 'Second', 'Third']) await write(ana.page, channel.name, `${text} valve`)
+    await write(ben.page, channel.name, 'Which one?')
+    await message(ana.page, 'Second valve').click()
+    await expect(message(ana.page, 'Second valve').getByRole('button', { name: /by \d of 2/ })).toBeVisible()
+    await message(ana.page, 'Which one?').hover()
+    await message(ana.page, 'Which one?')
+      .getByRole('button', { name: 'Reply', exact: true })
+      .click({ delay: 100 })
+    await expect(ana.page.locator('[data-region=textarea]')).toContainText('Reply to Ben Osei')
   })
 })
 

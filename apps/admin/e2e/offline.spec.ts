@@ -7,7 +7,7 @@ import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { stored } from './message-store.ts'
 import { startNode, type TestNode } from './node.ts'
-import { addChannel, chooseAction, message, openChannel, sendAll, write } from './talk.ts'
+import { addChannel, chooseAction, message, openChannel, sampleImage, sendAll, write } from './talk.ts'
 
 /** A hang guard for the service worker's download of about 200 files, which takes up to 20 s on a busy machine. */
 const precache = { timeout: 90_000 }
@@ -215,10 +215,34 @@ test('the stored copy follows deletions, membership, policy, expiry and revocati
   await expect.poll(() => stored(page)).toContain('The code is 4711.')
   expect(await stored(page)).toContain('The gate is open.')
 
+  await page.getByRole('button', { name: 'Search', exact: true }).click()
+  await page.getByRole('option', { name: 'Search messages' }).click()
+  await page.getByRole('combobox', { name: 'Search messages, files and people' }).fill('the')
+  const hits = page.getByRole('region', { name: 'Messages found' }).getByRole('listitem')
+  await expect(hits).toHaveCount(2)
   await chooseAction(message(page, 'The code is 4711.'), 'Delete')
   await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
+  await expect(hits).toHaveText([/The gate is open/])
   await asOwner(node, (call) => call('channels.removeMembers', { id: gate.id, members: [ana.id] }))
+  await expect(hits).toHaveCount(0)
   await expect.poll(() => stored(page)).not.toMatch(/The code is|The gate is open/)
+  await openChannel(page, node, pumps)
+
+  await test.step('an erasure reaches the conversation, its files and the stored copy', async () => {
+    const zoe = await addPerson(node)
+    await asOwner(node, (call) => call('channels.addMembers', { id: pumps.id, members: [zoe.id] }))
+    const file = new File(['ill'], 'sicknote.txt')
+    await sendAll(node, { person: zoe, channel: pumps.id, texts: [file.name], file })
+    await page.getByRole('heading', { name: pumps.name }).getByText(pumps.name).click()
+    await page.getByRole('tab', { name: 'Files' }).click()
+    await expect(page.getByRole('tabpanel')).toContainText('sicknote.txt')
+    await expect.poll(() => stored(page)).toContain('sicknote.txt')
+    await asOwner(node, (call) => call('people.erase', { id: zoe.id }))
+    await expect(page.locator('body')).not.toContainText('sicknote')
+    await expect(message(page, 'no longer available')).toBeVisible()
+    await expect.poll(() => stored(page)).not.toContain('sicknote')
+    await openChannel(page, node, pumps)
+  })
 
   await test.step('the stored conversation appears before the node responds', async () => {
     const { promise: released, resolve: release } = Promise.withResolvers<void>()
@@ -232,6 +256,17 @@ test('the stored copy follows deletions, membership, policy, expiry and revocati
     await expect(message(page, 'Written at once')).toHaveCount(1)
     expect(sockets).toBe(1)
     await page.unrouteAll({ behavior: 'wait' })
+  })
+
+  await test.step('regression: an image that failed during an outage is shown afterwards', async () => {
+    const file = new File([new Uint8Array(sampleImage)], 'hull.png', { type: 'image/png' })
+    await page.route('**/files/*', (route) => route.abort())
+    await sendAll(node, { person: ana, channel: pumps.id, texts: ['A crack'], file })
+    await expect(message(page, 'A crack')).toContainText('PNG')
+    await node.stop()
+    await page.unrouteAll({ behavior: 'wait' })
+    await node.start()
+    await expect(message(page, 'A crack').getByRole('img', { name: file.name })).toBeVisible()
   })
 
   await test.step('policy', async () => {

@@ -89,7 +89,12 @@ export class RawClient {
 
   async authenticate(
     token: string,
-    { proof, branch: timeline, probes }: { proof?: string; branch?: string; probes?: true } = {},
+    {
+      proof,
+      branch: timeline,
+      probes,
+      previews,
+    }: { proof?: string; branch?: string; probes?: true; previews?: true } = {},
   ): Promise<FrameOf<'ready'>> {
     await this.next('hello')
     this.send({
@@ -98,6 +103,7 @@ export class RawClient {
       ...(proof && { proof }),
       ...(timeline && { branch: timeline }),
       ...(probes && { probes }),
+      ...(previews && { previews }),
     })
     return this.next('ready')
   }

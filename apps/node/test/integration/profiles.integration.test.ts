@@ -3,10 +3,12 @@ import { randomBytes } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { ChannelState } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { runCommand } from '../command.ts'
 import { bodiesAt, startEdge } from '../edge-harness.ts'
+import { upload } from '../file-client.ts'
 import { eventually, type Person, startNode, type TestNode, testPassword } from '../harness.ts'
 import { nextId } from '../raw-client.ts'
 
@@ -31,6 +33,32 @@ const getPicture = (node: TestNode, digest: string | null, { token }: Person) =>
   node.http().call(`/pictures/${digest}`, { headers: { authorization: `Bearer ${token}` } })
 const profileOf = async (reader: Person, { id }: Person) =>
   (await reader.api.profiles.list.query()).rows.find(({ person }) => person === id)
+
+/** Erases somebody who has sent a file to `channel`, while a client of `reader` is connected to `node`. */
+async function expectErasureAnnounced(node: TestNode, reader: Person, channel: string): Promise<void> {
+  const zoe = await core.newPerson()
+  await core.owner.api.channels.addMembers.mutate({ id: channel, members: [zoe.id] })
+  const connect = async () => {
+    const client = await node.raw()
+    const { channels } = await client.authenticate(reader.token, { previews: true })
+    client.send({ t: 'sync', since: {} })
+    await client.next('synced')
+    return { client, state: channels.find(({ id }) => id === channel) }
+  }
+  const { client, state: before } = await connect()
+  const file = await upload(core, zoe, Buffer.from('ill'), { name: 'sicknote.txt' })
+  await (await core.connect(zoe)).say(channel, 'sicknote.txt', { files: [file] })
+  await client.next('entry', ({ body }) => body === 'sicknote.txt')
+  await core.owner.api.people.erase.mutate({ id: zoe.id })
+  const told = await client.next(
+    'channel',
+    (frame) => 'last' in frame.channel && frame.channel.id === channel,
+  )
+  const { historyVersion, last } = told.channel as ChannelState
+  expect(historyVersion).not.toBe(before?.historyVersion)
+  expect(JSON.stringify([last, await client.history(channel)])).not.toContain('sicknote')
+  expect((await connect()).state).toMatchObject({ historyVersion, last })
+}
 
 test('set-up creates the channel everyone on request, and init does not by itself', async () => {
   expect((await core.owner.api.channels.listAll.query()).total).toBe(0)
@@ -116,6 +144,10 @@ test('a picture and a status reach others live, and administrators and erasure r
   ])
 })
 
+test('an erasure gives a channel a new history version and last message', async () => {
+  await expectErasureAnnounced(core, ann, await core.newChannel([ann]))
+})
+
 test('the same people share one private conversation, and a ninth is refused', async () => {
   const group = await ann.api.channels.directGroup.mutate({ people: ['cy', 'bo'] })
   expect(group).toMatchObject({ kind: 'direct', name: null, title: 'bo, cy', memberCount: 3 })
@@ -181,16 +213,16 @@ test('the command line names a group conversation in any order, and sets default
   expect(await run('channel', 'default', 'lobby', '--undo')).toBe('New people no longer join lobby.\n')
 })
 
-test('an edge node gets both, and keeps them during an outage', {
+test('an edge node announces an erasure, gets both, and keeps them during an outage', {
   tags: 'full',
   timeout: 120_000,
 }, async () => {
   const { id } = await ann.api.channels.directGroup.mutate({ people: ['bo', 'cy'] })
   const before = await bo.api.profiles.update.mutate({ picture: jpeg(), status })
-  await using site = await startEdge(core, {
-    channels: [await core.newChannel([])],
-  })
+  const channel = await core.newChannel([ann])
+  await using site = await startEdge(core, { channels: [channel] })
   const there = await site.node.signIn('ann')
+  await expectErasureAnnounced(site.node, there, channel)
   const shown = () =>
     eventually('the conversation is at the site', async () => {
       const client = await site.node.raw()

@@ -11,7 +11,8 @@ import { formatDateTime } from '../../../lib/format.ts'
 import { channelTitle } from '../../../live/channels/channel-looks.tsx'
 import { queuedKey, unseenMentions } from '../../../live/channels/counts.ts'
 import type { LiveState } from '../../../live/live-state.ts'
-import { useLive } from '../../../live/use-messaging.tsx'
+import { useIsRevised, useRefetchIf } from '../../../live/messages/use-messages.ts'
+import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
 import { usePlainText } from '../rich-text/use-tree.ts'
 import css from './mentions.module.css'
 
@@ -27,14 +28,21 @@ const revisionOf = ({ channels, waiting }: LiveState): string =>
 /** The inbox: the messages that mention the user, newest first. */
 export function MentionsPanel() {
   const [limit, setLimit] = useState(pageMentions)
-  const { data, isError } = useQuery({
+  const messaging = useMessaging()
+  const query = useQuery({
     queryKey: ['mentions', limit, useLive(revisionOf)],
-    queryFn: ({ signal }) => api.messages.mentions.query({ limit }, { signal }),
+    queryFn: async ({ signal }) => ({
+      revision: messaging.state.revision,
+      ...(await api.messages.mentions.query({ limit }, { signal })),
+    }),
     meta: { refetchOn: trpc.messages.mentions.queryKey({ limit }) },
     placeholderData: keepPreviousData,
     gcTime: 0,
   })
-  const absent = isError
+  const channels = [...new Set(query.data?.mentions.map(({ channel }) => channel))]
+  const isShown = useRefetchIf(useIsRevised(channels, query.data && [query.data]), query)
+  const data = isShown ? query.data : undefined
+  const absent = query.isError
     ? t`The mentions could not be loaded.`
     : data === undefined
       ? t`Loading…`

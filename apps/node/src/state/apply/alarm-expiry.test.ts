@@ -26,6 +26,16 @@ test('retention announces the active faults that it deletes, without their texts
   expect(w.stored()).not.toContain('secret')
 })
 
+test('retention also announces an active fault in a direct conversation', () => {
+  const w = ward()
+  w.answer(ben, w.send('Pump hot'))
+  w.sql("UPDATE channel SET kind = 'direct', name = NULL WHERE no = 1")
+  w.expire()
+  expect(announcements(w)).toEqual([
+    { body: expect.stringMatching(/has deleted an alarm from Panel/), mentioned: idOf('p', ben) },
+  ])
+})
+
 test('an unanswered alarm expires with 1 announcement, and a cleared one without any', () => {
   const w = ward()
   const ids = [w.send('Door forced', { alarmKey: undefined }), w.send('Pump hot')].map(

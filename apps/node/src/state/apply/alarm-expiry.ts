@@ -43,7 +43,9 @@ export function announceExpiry(
   for (const group of groups.values()) {
     const channel = directory.channelsByNo.get(group[0]?.channelNo ?? 0)
     const sender = directory.peopleByNo.get(group[0]?.senderNo ?? 0)
-    if (channel === undefined || channel.kind === 'direct' || sender === undefined) continue
+    if (channel === undefined || sender === undefined) continue
+    // A direct conversation still shows an alarm that has expired, but not one that retention has deleted.
+    if (channel.kind === 'direct' && cause === 'time') continue
     const text = texts[cause](personValue(sender), group.length)
     const body = inEnglish(text)
     const takers = [...new Set(group.flatMap(({ taken }) => taken?.personNo ?? []))]
