@@ -7,7 +7,16 @@ import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { stored } from './message-store.ts'
 import { startNode, type TestNode } from './node.ts'
-import { addChannel, chooseAction, message, openChannel, sampleImage, sendAll, write } from './talk.ts'
+import {
+  addChannel,
+  chooseAction,
+  message,
+  openChannel,
+  sampleImage,
+  sendAll,
+  uploadAs,
+  write,
+} from './talk.ts'
 
 /** A hang guard for the service worker's download of about 200 files, which takes up to 20 s on a busy machine. */
 const precache = { timeout: 90_000 }
@@ -231,8 +240,9 @@ test('the stored copy follows deletions, membership, policy, expiry and revocati
   await test.step('an erasure reaches the conversation, its files and the stored copy', async () => {
     const zoe = await addPerson(node)
     await asOwner(node, (call) => call('channels.addMembers', { id: pumps.id, members: [zoe.id] }))
-    const file = new File(['ill'], 'sicknote.txt')
-    await sendAll(node, { person: zoe, channel: pumps.id, texts: [file.name], file })
+    const file = { content: Buffer.from('ill'), name: 'sicknote.txt', type: 'text/plain' }
+    const options = { files: [await uploadAs(node, zoe, file)] }
+    await sendAll(node, { person: zoe, channel: pumps.id, texts: [file.name], options })
     await page.getByRole('heading', { name: pumps.name }).getByText(pumps.name).click()
     await page.getByRole('tab', { name: 'Files' }).click()
     await expect(page.getByRole('tabpanel')).toContainText('sicknote.txt')
@@ -259,9 +269,10 @@ test('the stored copy follows deletions, membership, policy, expiry and revocati
   })
 
   await test.step('regression: an image that failed during an outage is shown afterwards', async () => {
-    const file = new File([new Uint8Array(sampleImage)], 'hull.png', { type: 'image/png' })
+    const file = { content: sampleImage, name: 'hull.png', type: 'image/png' }
+    const options = { files: [await uploadAs(node, ana, file)] }
     await page.route('**/files/*', (route) => route.abort())
-    await sendAll(node, { person: ana, channel: pumps.id, texts: ['A crack'], file })
+    await sendAll(node, { person: ana, channel: pumps.id, texts: ['A crack'], options })
     await expect(message(page, 'A crack')).toContainText('PNG')
     await node.stop()
     await page.unrouteAll({ behavior: 'wait' })

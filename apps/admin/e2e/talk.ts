@@ -3,6 +3,8 @@
 import type { Client, SendOptions } from '@holdfast/api/client'
 import { login } from '@holdfast/api/client/login'
 import { connectNode, createNodeFetch } from '@holdfast/api/client/node'
+import { uploadStack } from '@holdfast/api/client/node-files'
+import { upload } from '@holdfast/api/client/upload'
 import { type Locator, type Page, request } from '@playwright/test'
 import { blankImage } from '../../node/test/sample-images.ts'
 import { addPerson, asOwner, type Credentials, signIn } from './calls.ts'
@@ -80,14 +82,28 @@ export async function chooseAccountItem(page: Page, name: string): Promise<void>
   await page.getByRole('menuitem', { name }).click()
 }
 
-/** A client of the SDK, which the caller closes. */
-export async function connectAs(node: TestNode, person: Credentials): Promise<Client> {
+async function accessOf(node: TestNode, person: Credentials) {
   const calls = await request.newContext({ ignoreHTTPSErrors: true })
   const ca = await (await calls.get(`${node.url}/ca.pem`)).text()
   await calls.dispose()
   using fetch = createNodeFetch({ ca })
   const { token } = await login({ urls: [node.url], ...person, fetch })
-  return connectNode({ urls: [node.url], token, ca })
+  return { urls: [node.url], token, ca }
+}
+
+/** A client of the SDK, which the caller closes. */
+export async function connectAs(node: TestNode, person: Credentials): Promise<Client> {
+  return connectNode(await accessOf(node, person))
+}
+
+/** @returns the file's ID, for the `files` of a message */
+export async function uploadAs(
+  node: TestNode,
+  person: Credentials,
+  { content, ...file }: { content: Buffer; name: string; type: string },
+): Promise<string> {
+  const access = await accessOf(node, person)
+  return upload(content, { ...access, ...file, httpStack: uploadStack(access.ca) })
 }
 
 /** Sends many messages as `person` through the SDK, as fast as the node takes them. */

@@ -97,6 +97,16 @@ test('urgent messages of others stay until they are read or deleted, and follow 
   expect(bodies()).toEqual(['smoke'])
 })
 
+test('an erasure replaces the text of an urgent message, and retention ends it', async () => {
+  const { emit, setChannel, answer, bodies } = tab()
+  emit('entry', urgent(1, { body: 'sicknote.txt' }))
+  setChannel({ head: 1, historyVersion: 7 })
+  await answer([urgent(1, { body: 'erased file' })])
+  expect(bodies()).toEqual(['erased file'])
+  setChannel({ head: 1, historyVersion: 7, floor: 2 })
+  expect(bodies()).toEqual([])
+})
+
 test('the answer of the node replaces stale messages, and does not undo entries that overtook it', async () => {
   const { emit, reconnect, answer, bodies } = tab()
   emit('entry', urgent(1))
