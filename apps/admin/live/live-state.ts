@@ -157,7 +157,6 @@ function arrived(
 export function onEntry(state: LiveState, entry: Entry): LiveState {
   const me = state.me?.id
   const channel = state.channels.get(entry.channel)
-  const _conversation = state.conversations.get(entry.channel)
   const typing = state.typing.get(entry.channel)
   const next = applyEntry(state, entry)
   return {
