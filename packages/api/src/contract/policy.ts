@@ -222,7 +222,6 @@ export const policy = {
   'discovery.dns': { who: ['owner', 'security', 'operator', 'installer'], result: 'shows' },
   'cluster.status': { who: allButMembers, result: 'shows' },
   'cluster.current': { who: allButMembers, result: 'shows' },
-  'cluster.current': { who: allButMembers, result: 'shows' },
   // A node that votes has all that the facility has: letting one in is making an owner.
   'cluster.create': { who: ['owner'], result: 'admits' },
   'cluster.invite': { who: ['owner'], result: 'admits' },

@@ -18,8 +18,6 @@ export const cluster = router({
   status: procedure.query(({ ctx }) => ctx.services.cluster.status()),
   /** The same as a live query. Every page of staff holds `status`, and would otherwise get it once a second. */
   current: procedure.query(({ ctx }) => ctx.services.cluster.status()),
-  /** The same as a live query. Every page of staff holds `status`, and would otherwise get it once a second. */
-  current: procedure.query(({ ctx }) => ctx.services.cluster.status()),
   create: procedure
     .input(clusterCreate)
     .mutation(({ ctx, input }) => ctx.services.cluster.create(input, ctx.caller)),

@@ -96,7 +96,7 @@ export const actions: Coverage = {
       settings.previewDirectRetention
       settings.updateNode updates.status updates.upload updates.check updates.install updates.stopRollout time.read time.confirm
       siteUpdates.list siteUpdates.upload siteUpdates.check siteUpdates.send siteUpdates.install siteUpdates.cancel
-      time.set ca.status ca.replace ca.end ca.check ca.confirm discovery.peers discovery.dns cluster.status cluster.current cluster.current
+      time.set ca.status ca.replace ca.end ca.check ca.confirm discovery.peers discovery.dns cluster.status cluster.current
       cluster.create cluster.invite cluster.revokeInvitation cluster.requestInvitation cluster.admit cluster.join cluster.offer cluster.add cluster.remove
       cluster.renewKeys cluster.setAddress cluster.recoveryPlan cluster.recover cluster.recoverAsRoot edges.list edges.former
       edges.invite edges.join edges.cost edges.line edges.remove topology.get topology.test topology.arrange topology.picture

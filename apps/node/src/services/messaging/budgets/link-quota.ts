@@ -22,6 +22,7 @@ const reserve = rates.lineCalls.burst / 2
 
 /** The balance that a stream needs to start, and the balance at which it is aborted. */
 const thresholds = {
+  /** An open page must leave quota for messages, and the edge node can answer from its replica instead. */
   replicated: { start: reserve, abort: overdraft },
   call: { start: 0, abort: overdraft },
   signOut: { start: overdraft, abort: overdraft },
