@@ -45,7 +45,10 @@ const config: NextConfig = {
         { condition: { path: labelledFiles }, loaders: ['./locales/patternfly.ts'] },
         { condition: { path: iconFiles }, loaders: ['./lib/loaders/single-icon.ts'] },
       ],
-      '*.css': { condition: { path: styleFiles }, loaders: ['./lib/loaders/lean-styles.ts'] },
+      '*.css': {
+        condition: { path: styleFiles },
+        loaders: [{ loader: './lib/loaders/lean-styles.ts', options: { uiFolder: resolve('.') } }],
+      },
     },
   },
   transpilePackages: ['@holdfast/api'],

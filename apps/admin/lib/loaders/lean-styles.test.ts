@@ -1,18 +1,42 @@
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { expect, test } from 'vitest'
-import loader, { inlineConstants } from './lean-styles.ts'
+import { uiFolder } from '../../locales/extract.ts'
+import loader, { inlineConstants, splitTokens, withoutUnusedRules } from './lean-styles.ts'
 
 function load(name: string) {
   const resourcePath = createRequire(import.meta.url).resolve(`@patternfly/${name}`)
   const source = readFileSync(resourcePath, 'utf8')
-  return { source, lean: loader.call({ resourcePath }, source) }
+  const context = { resourcePath, getOptions: () => ({ uiFolder }), addContextDependency() {} }
+  return { source, lean: loader.call(context, source) }
 }
 
 test('the base styles keep the light and dark themes and load no font', () => {
   const { lean } = load('react-core/dist/styles/base.css')
   expect(lean).toContain(':root:where(.pf-v6-theme-dark) {')
   expect(lean).not.toMatch(/@font-face|pficon|theme-glass/)
+})
+
+test('each token is declared either by the base styles or by those that every component imports', () => {
+  const declarations = (css: string) => css.match(/--pf-t--[\w-]+: .*/g) ?? []
+  const { source, lean } = load('react-core/dist/styles/base.css')
+  const [first, rest] = [lean, load('react-core/dist/styles/base-no-reset.css').lean].map(declarations)
+  expect([...first, ...rest].sort()).toEqual(declarations(withoutUnusedRules(source)).sort())
+  expect(first.length).toBeLessThan(rest.length / 2)
+  for (const sheet of ['components/Button/button', 'layouts/Stack/stack'])
+    expect(load(`react-styles/css/${sheet}.css`).lean).toMatch(/^@import .*base-no-reset/)
+})
+
+test('the base styles keep the tokens that the UI reads or sets, and those that they derive from in any theme', () => {
+  const rule = (selector: string, ...lines: string[]) =>
+    `${selector} {\n${lines.map((line) => `  --pf-t--${line};\n`).join('')}}\n`
+  const base =
+    rule(':root', 'read: 1', 'set: 2', 'night: 3', 'other: 4') +
+    rule('.dark', 'read: var(--pf-t--night)', 'other: 5')
+  expect(splitTokens(base, 'a { --pf-t--set: var(--pf-t--read) }')).toEqual({
+    first: rule(':root', 'read: 1', 'set: 2', 'night: 3') + rule('.dark', 'read: var(--pf-t--night)'),
+    rest: rule(':root', 'other: 4') + rule('.dark', 'other: 5'),
+  })
 })
 
 test('a button declares less than half of its variables', () => {
