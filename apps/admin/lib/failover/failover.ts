@@ -14,6 +14,7 @@ import { learnNodeTime, nodeNow } from '../clock.ts'
 import type { Credential, credentialStore, Issue } from './credential-store.ts'
 import { isHealthy } from './health.ts'
 import { type NodeAccess, signedFetch } from './signed-fetch.ts'
+import { createStore } from 'zustand'
 
 /** A request without a response for this long starts a search. */
 const slowMs = 2_000
@@ -58,8 +59,8 @@ export class Failover {
   readonly #o: FailoverOptions
   /** By node: aborted when the page has left it and it is down. */
   readonly #lost = new Map<string, AbortController>()
-  /** Cancel the queries that await a response. */
-  readonly #queries = new Set<() => void>()
+  /** Counts the moves to another node. Each cancels the queries that await a response. */
+  readonly #moves = createStore(() => 0)
   /** The nodes that the content security policy may block until `allowNodes` has ended. */
   readonly #pending = new Set<string>()
   #credential: Credential | null
@@ -192,13 +193,13 @@ export class Failover {
     }
     const cancel = () => reject(new Error('The page has moved to another node.'))
     const timer = setTimeout(start, resendMs)
-    this.#queries.add(cancel)
+    const unsubscribe = this.#moves.subscribe(cancel)
     start()
     try {
       return await promise
     } finally {
       clearTimeout(timer)
-      this.#queries.delete(cancel)
+      unsubscribe()
       for (const controller of running) controller.abort()
     }
   }
@@ -251,7 +252,7 @@ export class Failover {
   #move(url: string): void {
     if (url === this.#current) return
     this.#current = url
-    for (const cancel of this.#queries) cancel()
+    this.#moves.setState((count) => count + 1)
     this.#o.onMove(url)
     void this.#returnWhenHealthy()
   }
