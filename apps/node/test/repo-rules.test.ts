@@ -3,6 +3,7 @@ import { basename, dirname, join } from 'node:path'
 import { memberRoles } from '@holdfast/api/contract/names'
 import { roles } from '@holdfast/api/contract/policy'
 import { describe, expect, it } from 'vitest'
+import { groupCycles, importCycles } from './import-cycles.ts'
 import { type Import, readImports, repoRoot, type SourceFile, sourceFiles } from './source-files.ts'
 
 /** Longer files hide more than one subject. */
@@ -224,42 +225,20 @@ describe('the layers of the UI', () => {
       )
   })
 
+  it('no file keeps its own set of listeners: shared state is in a zustand store', () => {
+    const listenerSet =
+      /\bSet<(\(.*\) =>|\w*(Listener|Handler|Callback)\b)|(listeners|subscribers)\b[^\n]*= (new (Set|Map)\b|\[\])/i
+    const found = files.filter(
+      ({ path, text }) => uiLayerOf(path) !== -1 && !isForTests(path) && listenerSet.test(text),
+    )
+    expect(found.map(({ path }) => path)).toEqual([])
+  })
+
   it('no features import each other in a cycle, not even by type or lazily', () => {
     const between = imports.filter(({ from, to }) => inFeatures(from) && inFeatures(to))
     expect(groupCycles(between, featureOf)).toEqual([])
   })
 })
-
-/** The cycles between groups of files, such as services or features. */
-function groupCycles(
-  imports: readonly { from: string; to: string }[],
-  groupOf: (path: string) => string,
-): string[] {
-  const groups = [...Map.groupBy(imports, ({ from }) => groupOf(from))].map(([group, own]) => ({
-    path: group,
-    imports: own.map(({ to }) => ({ path: groupOf(to) })).filter(({ path }) => path !== group),
-  }))
-  return importCycles(groups)
-}
-
-/** One line for each import that closes a cycle in a depth-first search. */
-function importCycles(all: readonly { path: string; imports: readonly Pick<Import, 'path'>[] }[]): string[] {
-  const importsOf = new Map(all.map(({ path, imports }) => [path, imports]))
-  const done = new Set<string>()
-  const visit = (path: string, trail: readonly string[]): string[] => {
-    if (trail.includes(path)) return [[...trail.slice(trail.indexOf(path)), path].join(' -> ')]
-    if (done.has(path)) return []
-    done.add(path)
-    // The UI may leave out the extension.
-    const targets = (importsOf.get(path) ?? []).flatMap((each) =>
-      each.path === null ? [] : [each.path, `${each.path}.ts`, `${each.path}.tsx`],
-    )
-    return [...new Set(targets)]
-      .filter((next) => importsOf.has(next))
-      .flatMap((next) => visit(next, [...trail, path]))
-  }
-  return all.flatMap(({ path }) => visit(path, []))
-}
 
 /** The file behind a name like @holdfast/api/contract/limits, by the package's exports. */
 function apiFile(specifier: string): string | null {
