@@ -24,7 +24,13 @@ const row = (tab: Page, { text }) => rows(tab).filter({ hasText: text })
 const warnsOnUnload = (tab: Page) =>
   tab.evaluate(() => !dispatchEvent(new Event('beforeunload', { cancelable: true })))
 
-/** What a page shows, without the parts that depend on the pointer or the browser's own draft. */
+async function search(tab: Page, words: string): Promise<void> {
+  await tab.getByRole('button', { name: 'Search', exact: true }).click()
+  await tab.getByRole('option', { name: 'Search messages' }).click()
+  await tab.getByRole('combobox', { name: 'Search messages, files and people' }).fill(words)
+}
+
+/** What a page shows, without the parts that depend on the pointer, or on where its unread line was. */
 async function viewsOf(tab: Page) {
   const texts = (selector: string) =>
     tab.locator(selector).evaluateAll((elements) =>
@@ -33,7 +39,7 @@ async function viewsOf(tab: Page) {
           each.getAttribute('data-text'),
         )
         const copy = element.cloneNode(true) as Element
-        for (const each of copy.querySelectorAll('time, [data-receipt]')) each.remove()
+        for (const each of copy.querySelectorAll('header, time, button:not(li > button)')) each.remove()
         return [copy.textContent, ...previews].join(' ')
       }),
     )
@@ -41,6 +47,7 @@ async function viewsOf(tab: Page) {
     title: await tab.title(),
     conversation: await texts('article, [data-queued]'),
     sidebar: await texts('button[data-channel]'),
+    found: await texts('[aria-label="Messages found"] li'),
     pins: await tab.getByRole('button', { name: /^Show \d+ pinned/ }).allTextContents(),
   }
 }
@@ -62,8 +69,10 @@ test('the node holds what 2 tabs did through outages and restarts, and their vie
   const unopened = await addChannel(node, { members: [ana.id, ben.id] })
   const colleague = cleanup.adopt(await connectAs(node, ben), (client) => client.close())
 
-  const launch = () =>
-    contexts.launch({ profile: join(home, 'profile'), trustedHome: home, serviceWorkers: 'allow' })
+  const launch = async () =>
+    cleanup.use(
+      await contexts.launch({ profile: join(home, 'profile'), trustedHome: home, serviceWorkers: 'allow' }),
+    )
   let context = await launch()
   const openTab = async () => {
     const tab = await context.newPage()
@@ -115,10 +124,15 @@ test('the node holds what 2 tabs did through outages and restarts, and their vie
       await inBoth((each) => expect(each.getByText(/queued|Sending|Waiting for/i)).toHaveCount(0))
     await act(tab, pick(random, standing(own).slice(-4)))
   }
-  const post = async (channel, isMention = random() < 0.5) => {
-    const text = nextText('other')
+  const post = async (channel, kind = 'other') => {
+    const [text, isMention] = [nextText(kind), random() < 0.5]
     const { seq } = await colleague.send(channel.id, isMention ? `@${ana.name} ${text}` : text)
     others.push({ channel, seq, text, isMention })
+    return others.at(-1)
+  }
+  const withdraw = async (message) => {
+    await colleague.delete(message.channel.id, message.seq)
+    message.isDeleted = true
   }
 
   const actions = {
@@ -211,9 +225,7 @@ test('the node holds what 2 tabs did through outages and restarts, and their vie
     colleagueWritesElsewhere: () => post(unopened),
     async colleagueDeletes() {
       await post(pick(random, [pumps, unopened]))
-      const message = pick(random, standing(others))
-      await colleague.delete(message.channel.id, message.seq)
-      message.isDeleted = true
+      await withdraw(pick(random, standing(others)))
     },
   }
   const deck = [...Object.keys(actions), 'text', 'file', 'outage', 'outage']
@@ -245,10 +257,27 @@ test('the node holds what 2 tabs did through outages and restarts, and their vie
     )
   })
 
+  await test.step('messages change under open search results, with and without a connection', async () => {
+    const late = []
+    for (const channel of [pumps, pumps, unopened, unopened, unopened]) late.push(await post(channel, 'late'))
+    await inBoth((tab) => expect(row(tab, late[1])).toBeVisible())
+    const hits = (tab: Page) => tab.getByRole('region', { name: 'Messages found' }).getByRole('listitem')
+    for (const tab of tabs) await search(tab, 'late')
+    await inBoth((tab) => expect(hits(tab)).toHaveCount(late.length))
+    await withdraw(late[0])
+    await withdraw(late[2])
+    line.cut()
+    await withdraw(late[3])
+    await colleague.edit(pumps.id, late[1].seq, 'late and corrected')
+    await repair()
+  })
+
   await test.step('every view and count equals a fresh page’s', async () => {
     const fresh = await contexts.openPage()
     await signIn(fresh.context(), node, ana)
     await openChannel(fresh, node, pumps)
+    await search(fresh, 'late')
+    await expect.poll(async () => (await viewsOf(fresh)).found.length).toBe(2)
     await expect(fresh.getByText('Favourites', { exact: true })).toHaveCount(isFavourite ? 1 : 0)
     const unseen = standing(others).filter(({ channel }) => channel === unopened)
     const mentions = unseen.filter(({ isMention }) => isMention).length

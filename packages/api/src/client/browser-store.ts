@@ -34,8 +34,8 @@ export function inStore<T>(
     const request = use(transaction.objectStore(store))
     transaction.oncomplete = () => resolve(request.result)
     transaction.onabort = () => reject(transaction.error)
-    // Otherwise a page that is closed meanwhile takes it back.
-    if (!hasFollowUps) transaction.commit()
+    // Otherwise a page that is closed meanwhile takes it back. Chromium would complete a committed read before it has a large value.
+    if (mode === 'readwrite' && !hasFollowUps) transaction.commit()
   })
 }
 

@@ -1,6 +1,6 @@
 'use client'
 import { t } from '@lingui/core/macro'
-import { useEffect, useRef, useState } from 'react'
+import { useLayoutEffect, useRef, useState } from 'react'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 
 /** A browser presents folders as files that cannot be read. */
@@ -29,7 +29,8 @@ export function useIncomingFiles(onFiles: ((files: File[]) => void) | null, isTh
   const latest = useRef(onFiles)
   latest.current = onFiles
   const toasts = useToasts()
-  useEffect(() => {
+  // Before the paint, because the browser leaves the page for a file that is dropped without these listeners.
+  useLayoutEffect(() => {
     const isOwn = ({ target }: Event) =>
       (target instanceof Element && target.closest('[data-thread]') !== null) === isThread
     const take = (data: DataTransfer) => {
