@@ -95,7 +95,7 @@ export function sendCommand(): Command {
     )
     .addHelpText(
       'after',
-      '\nPrints the sequence number once the node has durably stored the message. If the command fails and the message may\nhave been sent, repeat it with the same --id: the message will not be stored twice.\nAn interrupted upload resumes when you send the file again.\nIf the metadata of a file cannot be removed, the command asks at a terminal, and otherwise needs --keep-metadata.\nAn alarm or urgent message is sent without its files after --files-wait (or HOLDFAST_FILES_WAIT), and at once on an\nedge node; they then follow as a reply.\nOn an edge node whose link is down, the message is queued and the command prints a notice instead of a number.',
+      '\nPrints the sequence number once the node has durably stored the message. If the command fails and the message may\nhave been sent, repeat it with the same --id: the message will not be stored twice.\nAn interrupted upload resumes when you send the file again.\nIf the metadata of a file cannot be removed, the command asks at a terminal, and otherwise needs --keep-metadata.\nThe text of an alarm or urgent message is sent even if its files are refused.\nAn alarm or urgent message is sent without its files after --files-wait (or HOLDFAST_FILES_WAIT), and at once on an\nedge node; they then follow as a reply.\nOn an edge node whose link is down, the message is queued and the command prints a notice instead of a number.',
     )
     .action(send)
 }
