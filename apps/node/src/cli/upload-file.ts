@@ -8,7 +8,7 @@ import type { TransferLine } from './transfer-line.ts'
 
 export interface FileUpload {
   purpose: 'imports' | 'updates' | 'siteUpdates'
-  path: string | Buffer
+  path: string
   size: number
   /** The URL of the only node that may receive it; by default, any node. */
   node?: string

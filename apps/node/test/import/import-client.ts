@@ -5,20 +5,24 @@ import type { Api } from '@holdfast/api/client/api'
 import { createImport } from '@holdfast/api/client/create-import'
 import { type ImportStart, type ImportView, isImportRunning } from '@holdfast/api/contract/imports'
 import Database from 'better-sqlite3'
-import { eventually, type TestNode } from '../harness.ts'
+import { eventually, type Person, type TestNode } from '../harness.ts'
 
 export const exportFile = (path: string, content = readFileSync(path)): File =>
   new File([content], basename(path), { lastModified: statSync(path).mtimeMs })
 
-/** As the owner. @returns the import's ID */
-export async function uploadExport(node: TestNode, file: File): Promise<string> {
-  const { id } = await createImport(node.owner.api, file)
-  await node.upload(Buffer.from(await file.arrayBuffer()), { purpose: 'imports', uploadId: id })
+/** A node with the session that imports there. */
+export type Importer = Pick<TestNode, 'upload'> & { owner: Pick<Person, 'api' | 'token'> }
+
+/** @returns the import's ID */
+export async function uploadExport(node: Importer, file: File): Promise<string> {
+  const { api, token } = node.owner
+  const { id } = await createImport(api, file)
+  await node.upload(Buffer.from(await file.arrayBuffer()), { purpose: 'imports', uploadId: id, token })
   return id
 }
 
 export async function startImport(
-  node: TestNode,
+  node: Importer,
   path: string,
   options: Partial<ImportStart> = {},
 ): Promise<string> {
@@ -33,7 +37,7 @@ export const importEnded = (api: Api, id: string): Promise<ImportView> =>
     return !isImportRunning(view.state) && view
   })
 
-export const importFile = async (node: TestNode, path: string, options: Partial<ImportStart> = {}) =>
+export const importFile = async (node: Importer, path: string, options: Partial<ImportStart> = {}) =>
   importEnded(node.owner.api, await startImport(node, path, options))
 
 export async function reportLines(api: Api, { id }: ImportView): Promise<string[]> {

@@ -155,7 +155,7 @@ test('a newer export adds only its new posts, behind the live ones, also at an e
   await eli.api.messages.post.mutate({ channel: 'yard', text: 'live' })
   builder.user('gus', ['yard']).post('yard', 'gus', 'second')
   const done = await importFile(
-    edge.node.api((await edge.node.signIn('olga')).token),
+    { owner: await edge.node.signIn('olga'), upload: (...given) => edge.node.upload(...given) },
     await builder.writeJsonl(join(folder, 'newer.jsonl')),
   )
   expect(done.counts).toMatchObject({
@@ -199,7 +199,7 @@ test('the dry run names what retention and the file rules exclude', async () => 
     .file('tool.exe', 'MZ')
     .writeZip(join(folder, 'retention.zip'))
   for (const dryRun of [true, false]) {
-    const view = await importFile(node, path, { dryRun })
+    const view = await importFile(shared.node, path, { dryRun })
     expect(view.counts).toMatchObject({ messages: { added: 1 }, files: { added: 0 } })
     expect(view.warnings).toEqual([expect.stringContaining('retention would delete them at once: 1.')])
     expect((await reportLines(api, view)).join('\n')).toMatch(/tool\.exe.*type exe are not allowed/)

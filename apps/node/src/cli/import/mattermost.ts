@@ -1,5 +1,6 @@
 /** `holdfast import mattermost`: uploads an export, starts the job on the node and follows it. */
 import { openAsBlob, type Stats } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Api } from '@holdfast/api/client/api'
 import { createImport } from '@holdfast/api/client/create-import'
@@ -7,7 +8,7 @@ import { passes } from '@holdfast/api/client/errors'
 import { type ImportView, importLimits, importStart, isImportRunning } from '@holdfast/api/contract/imports'
 import type { Command } from 'commander'
 import { CommandError, exitCodes, UsageError } from '../errors.ts'
-import { rawPath, readableFile, uploadName } from '../messages/local-file.ts'
+import { rawPath, readableFile, reopenablePath, uploadName } from '../messages/local-file.ts'
 import { note, print, printJson, redraw } from '../output.ts'
 import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { TransferLine } from '../transfer-line.ts'
@@ -63,7 +64,8 @@ async function importExport(path: string, flags: MattermostFlags): Promise<void>
 }
 
 async function upload(remote: Remote, path: string, { size, mtimeMs }: Stats): Promise<ImportView> {
-  const [name, source] = [uploadName(path), rawPath(path)]
+  await using handle = await open(rawPath(path))
+  const [name, source] = [uploadName(path), reopenablePath(handle, path)]
   const file = new File([await openAsBlob(source)], name, { lastModified: mtimeMs })
   const begun = await createImport(remote.api, file)
   if (begun.state !== 'uploading') return begun

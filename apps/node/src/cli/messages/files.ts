@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { constants, createReadStream, createWriteStream, existsSync } from 'node:fs'
+import { constants, createReadStream, createWriteStream } from 'node:fs'
 import { open, realpath, rename, rm, stat } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { pipeline } from 'node:stream/promises'
@@ -14,7 +14,7 @@ import { openRemote, provenCommand, type Remote, type RemoteFlags, remoteCommand
 import { findChannel } from '../resolve.ts'
 import { TransferLine } from '../transfer-line.ts'
 import { BegunUpload } from './begun-upload.ts'
-import { partialPath, rawPath, readableFile, uploadName } from './local-file.ts'
+import { partialPath, rawPath, readableFile, reopenablePath, uploadName } from './local-file.ts'
 import { cleanLocalFile, metadataRefusal } from './metadata.ts'
 
 export function filesCommand(): Command {
@@ -74,8 +74,7 @@ export async function uploadFile(
   const name = uploadName(path)
   const type = mediaTypeOf(name)
   await using handle = await open(rawPath(path), 'r')
-  // The library opens the path again for each request. This one survives a rename, and needs no encoding.
-  const source = [`/proc/self/fd/${handle.fd}`].find((each) => existsSync(each)) ?? path
+  const source = reopenablePath(handle, path)
   using line = new TransferLine(name)
   const interrupted = new AbortController()
   const onSignal = (signal: EndingSignal) => {

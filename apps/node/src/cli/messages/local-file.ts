@@ -24,6 +24,10 @@ export function rawPath(path: string): Buffer {
   return name === undefined ? Buffer.from(path) : Buffer.concat([folder, Buffer.from('/'), name])
 }
 
+/** A path of an open file for the upload library, which opens it again for each request. It survives a rename, and needs no encoding. */
+export const reopenablePath = ({ fd }: { fd: number }, path: string): string =>
+  [`/proc/self/fd/${fd}`].find((each) => existsSync(each)) ?? path
+
 /** The name that recipients see. A name that is not UTF-8 is read as Windows-1252, which includes Latin-1. */
 export function uploadName(path: string): string {
   if (!basename(path).includes('\ufffd')) return plainFileName(basename(path))
