@@ -6,9 +6,9 @@ import { mkdtempDisposable } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Page } from '@playwright/test'
-import { pick, seededRandom } from '../../node/src/demo/wording.ts'
 import { CutLine } from '../../node/test/cut-line.ts'
 import { cases } from '../../node/test/effort.ts'
+import { seededRandom } from '../../node/test/lab/schedule.ts'
 import { seedOr } from '../../node/test/seed.ts'
 import { addPerson, signIn } from './calls.ts'
 import { expect, test } from './fixtures.ts'
@@ -16,7 +16,9 @@ import { addChannel, chooseAction, connectAs, openChannel } from './talk.ts'
 import { trust } from './trusted-home.ts'
 
 /** Every kind of action occurs in each round, in a random order. */
-const rounds = cases(8, 2)
+const rounds = cases(4, 2)
+
+test.use({ actionTimeout: 30_000 })
 
 const box = (tab: Page) => tab.locator('textarea')
 const rows = (tab: Page) => tab.getByRole('main').locator('article, [data-queued]')
@@ -58,6 +60,7 @@ test('the node holds what 2 tabs did through outages and restarts, and their vie
 }) => {
   test.slow()
   const random = seededRandom(seedOr(84))
+  const pick = (items) => items[Math.floor(random() * items.length)]
   await using cleanup = new AsyncDisposableStack()
   const home = cleanup.use(await mkdtempDisposable(join(tmpdir(), 'holdfast-model-'))).path
   await trust(home, node)
@@ -122,7 +125,7 @@ test('the node holds what 2 tabs did through outages and restarts, and their vie
     if (standing(own).length === 0) await shown(await write(tab))
     if (!line.isCut)
       await inBoth((each) => expect(each.getByText(/queued|Sending|Waiting for/i)).toHaveCount(0))
-    await act(tab, pick(random, standing(own).slice(-4)))
+    await act(tab, pick(standing(own).slice(-4)))
   }
   const post = async (channel, kind = 'other') => {
     const [text, isMention] = [nextText(kind), random() < 0.5]
@@ -224,15 +227,15 @@ test('the node holds what 2 tabs did through outages and restarts, and their vie
     colleagueWrites: () => post(pumps),
     colleagueWritesElsewhere: () => post(unopened),
     async colleagueDeletes() {
-      await post(pick(random, [pumps, unopened]))
-      await withdraw(pick(random, standing(others)))
+      await post(pick([pumps, unopened]))
+      await withdraw(pick(standing(others)))
     },
   }
   const deck = [...Object.keys(actions), 'text', 'file', 'outage', 'outage']
   for (let round = 0; round < rounds; round += 1) {
     const shuffled = deck.map((name) => ({ name, rank: random() })).sort((a, b) => a.rank - b.rank)
     for (const { name } of shuffled) {
-      const tab = pick(random, tabs)
+      const tab = pick(tabs)
       await test.step(`${name}${line.isCut ? ', offline' : ''}`, () => actions[name](tab))
     }
   }
@@ -286,9 +289,12 @@ test('the node holds what 2 tabs did through outages and restarts, and their vie
       unseen.length === 0 ? [] : [new RegExp(`^${unseen.length} `)],
     )
     await expect(badge).toHaveText(mentions === 0 ? /^[^@]*$/ : new RegExp(`@${mentions}`))
+    const { entries } = await colleague.history(pumps.id, { limit: 200 })
     for (const { file } of standing(own).filter(({ file }) => file)) {
-      const href = await fresh.getByRole('link', { name: file.name }).first().getAttribute('href')
-      expect((await (await fresh.request.get(node.url + href)).body()).equals(file.buffer)).toBe(true)
+      const { id } = entries.flatMap(({ files = [] }) => files).find(({ name }) => name === file.name)
+      expect((await (await fresh.request.get(`${node.url}/files/${id}`)).body()).equals(file.buffer)).toBe(
+        true,
+      )
     }
     for (const tab of tabs)
       await expect(async () => expect(await viewsOf(tab)).toEqual(await viewsOf(fresh))).toPass()

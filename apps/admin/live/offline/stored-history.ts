@@ -86,6 +86,8 @@ export class StoredHistory {
   #isFetching = false
   /** Whether something has changed during the current fetch. */
   #isDueAgain = false
+  /** Whether the node has reported a change since the last write. */
+  #isUnsaved = false
   #isStopped = false
   #endings: (() => void)[] = []
 
@@ -110,15 +112,20 @@ export class StoredHistory {
       show()
     }
     const showing = setTimeout(show, showAfterMs)
-    let { channels, conversations } = messaging.state
+    let { channels, conversations, link } = messaging.state
     const onChange = () => {
       const { state } = messaging
       if (state.link.state === 'waiting' && state.me === null) show()
-      else if (state.channels !== channels || state.conversations !== conversations) this.#schedule()
-      ;({ channels, conversations } = state)
+      else if (state.channels !== channels || state.conversations !== conversations) {
+        this.#isUnsaved = link.state === 'live'
+        this.#schedule()
+      }
+      // Otherwise a reload during the outage would hide the last messages, and bring back the last deleted ones.
+      if (this.#isUnsaved && state.link.state !== 'live' && mayStore(this.#person)) this.#write()
+      ;({ channels, conversations, link } = state)
     }
     let templates = queryClient.getQueryData(templatesKey)
-    const onHidden = () => this.#write()
+    const onHidden = () => this.#isCurrent && this.#write()
     document.addEventListener('visibilitychange', onHidden)
     this.#endings = [
       () => clearTimeout(showing),
@@ -185,7 +192,7 @@ export class StoredHistory {
     for (const id of this.#conversations.keys()) if (!wanted.includes(id)) this.#conversations.delete(id)
     if (this.#isFetching) this.#isDueAgain = true
     else await this.#fetchOutdated(wanted)
-    this.#write()
+    if (this.#isCurrent) this.#write()
   }
 
   async #fetchOutdated(wanted: readonly string[]): Promise<void> {
@@ -215,7 +222,8 @@ export class StoredHistory {
 
   #write(): void {
     const { me, channels } = this.#messaging.state
-    if (!this.#isCurrent || me === null) return
+    this.#isUnsaved = false
+    if (me?.id !== this.#person) return
     const conversations: History['conversations'] = []
     for (const id of channels.keys()) {
       const page = this.#page(id)

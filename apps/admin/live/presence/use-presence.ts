@@ -2,11 +2,11 @@
 /** The presence of the people on the screen. All of them share a few subscriptions. */
 import type { PresenceState } from '@holdfast/api/contract/frames'
 import { queryLimits } from '@holdfast/api/contract/limits'
+import { useEffect } from 'react'
+import { create } from 'zustand'
 import { liveQueries } from '../../lib/api.ts'
 import { usePerson } from '../people/people.ts'
 import { useLive } from '../use-messaging.tsx'
-import { useEffect } from 'react'
-import { create } from 'zustand'
 
 type State = PresenceState['state']
 
