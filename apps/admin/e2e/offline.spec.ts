@@ -194,7 +194,8 @@ test('an unsent message is sent when the store opens after the chat has started'
   })
   await openChannel(page, node, pumps)
   await queue(page, pumps, 'Pump 3 is down.')
-  await expect.poll(() => stored(page)).toMatch(/"frame":.*Pump 3 is down/)
+  await box(page, pumps).fill('Half a sentence')
+  await expect.poll(() => stored(page)).toMatch(/Half a sentence.*"frame":.*Pump 3 is down/)
   const next = await context.newPage()
   await page.close()
   await next.addInitScript(() => {
@@ -205,8 +206,10 @@ test('an unsent message is sent when the store opens after the chat has started'
     }
   })
   await openChannel(next, node, pumps)
+  await box(next, pumps).fill('Typed meanwhile')
   await next.evaluate(() => void Object.assign(window, { isUnlocked: true }))
   await expect(message(next, 'Pump 3 is down.')).toBeVisible()
+  await expect(box(next, pumps)).toHaveValue('Half a sentence\nTyped meanwhile')
 })
 
 test('the stored copy follows deletions, membership, policy, expiry and revocation', {

@@ -42,6 +42,8 @@ export class SharedTable {
     isLoaded: false,
     status: 'saved',
   }))
+  /** Combines a stored row with a change that this tab made before it could read that row. */
+  merge: (stored: object, own: object | null) => object | null = (_stored, own) => own
   readonly #person: string
   readonly #unsaved = new Map<string, Change>()
   /** The contents that only this tab has, each with the function that releases its lock. */
@@ -51,6 +53,7 @@ export class SharedTable {
   #loadKey: (() => Promise<CryptoKey>) | null = null
   #tabs: BroadcastChannel | null = null
   #syncing: Promise<void> | null = null
+  #hasRead = false
   #hasFailed = false
   #retry: ReturnType<typeof setTimeout> | undefined
 
@@ -245,6 +248,11 @@ export class SharedTable {
       // Its key has ended with the tabs that held it.
       if (plain === null && !this.#unsaved.has(key)) this.#unsaved.set(key, { row: null, isUpdate: false })
     }
+    for (const [key, own] of this.#hasRead ? [] : [...this.#unsaved]) {
+      const row = changes.get(key)
+      if (row) this.set(key, this.merge(row, own.row))
+    }
+    this.#hasRead = true
     this.#publish([...changes].filter(([key]) => !this.#unsaved.has(key)))
   }
 }

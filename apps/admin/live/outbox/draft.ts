@@ -54,6 +54,14 @@ export const isEmptyDraft = (draft: SavedDraft): boolean =>
   !draft.alsoToChannel &&
   draft.reply === undefined
 
+/** Keeps both a stored draft and what the user typed before the store had opened. */
+export const joinDrafts = (stored: SavedDraft, typed: SavedDraft | null): SavedDraft => ({
+  ...stored,
+  ...typed,
+  text: [stored.text, typed?.text].filter(Boolean).join('\n'),
+  files: [...(stored.files ?? []), ...(typed?.files ?? [])],
+})
+
 export interface Draft extends Urgency {
   body: string
   reply: MessageRef | null

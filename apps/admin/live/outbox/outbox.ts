@@ -8,7 +8,7 @@ import { replaceEqualDeep } from '@tanstack/react-query'
 import { createStore, type StoreApi } from 'zustand/vanilla'
 import type { SharedTable, TableState } from '../../lib/storage/shared-table.ts'
 import type { Attachment } from '../uploads/file-upload.ts'
-import { emptyDraft, isEmptyDraft, type SavedDraft } from './draft.ts'
+import { emptyDraft, isEmptyDraft, joinDrafts, type SavedDraft } from './draft.ts'
 import type { OutboxFrame, StoredOperation, UnsentOperation } from './operation.ts'
 import { withTurns } from './turns.ts'
 
@@ -68,6 +68,8 @@ export class Outbox {
   constructor(person: string, table: SharedTable) {
     this.person = person
     this.#table = table
+    // The keys of all other rows are unique.
+    table.merge = (stored, own) => ('text' in stored ? joinDrafts(stored as SavedDraft, own as SavedDraft | null) : own)
     this.store = createStore<OutboxState>(() => ({ ...stateOf(table.store.getState()), stored: [] }))
     const { promise, resolve } = Promise.withResolvers<void>()
     this.loaded = promise

@@ -4,7 +4,7 @@
  * 1. A conversation has 1 operation on its way at a time, so no retry, failover or second tab can change their order.
  * 2. A message whose files are not at the node holds the later operations, until the sender lets them pass.
  * 3. An urgent operation waits for nothing. The earlier ones that are ready leave just before it.
- * 4. An operation on a queued message never passes that message.
+ * 4. An operation on a queued message never passes that message. An alarm that answers it does, and loses its quote.
  * 5. A failed operation, and one that an edge node has queued, hold nothing.
  */
 import { isUrgent, type Turn, type UnsentOperation } from './operation.ts'
@@ -24,7 +24,8 @@ function placeLane(lane: readonly Unplaced[], turns: Map<Unplaced, Turn>): void 
   for (const operation of lane) {
     const { frame, attachments, isPassed } = operation
     const isUploading = attachments.some(({ id }) => id === null)
-    if (isUploading || behind.has(frame.queued?.id) || (isHeld && !isUrgent(operation))) {
+    const needsTarget = behind.has(frame.queued?.id) && !(frame.t === 'send' && isUrgent(operation))
+    if (isUploading || needsTarget || (isHeld && !isUrgent(operation))) {
       turns.set(operation, isUploading ? 'uploading' : 'held')
       behind.add(frame.id)
       isHeld ||= isUploading && !isPassed

@@ -3,6 +3,7 @@ import { t } from '@lingui/core/macro'
 import { useContext } from 'react'
 import { OtherNodesLinks } from '../../components/failures/other-nodes-links.tsx'
 import { useNow } from '../../components/hooks/use-now.ts'
+import { useSettled } from '../../components/hooks/use-settled.ts'
 import { Notice, NoticeButton } from '../../components/notice/notice.tsx'
 import { clockOffsetMs } from '../../lib/clock.ts'
 import { probeNow, useReachability } from '../../lib/connection/reachability.ts'
@@ -12,6 +13,7 @@ import { MessagingContext, useLiveOr } from '../../live/use-messaging.tsx'
 
 /** A connection that returns within this time is not worth a banner. */
 export const quietMs = 1_500
+const savingMs = 300
 
 /** The chat's notice for a node that does not respond. */
 export function NotConnectedBanner() {
@@ -23,7 +25,8 @@ export function NotConnectedBanner() {
 
 function Message({ since }: { since: number }) {
   const messaging = useContext(MessagingContext)
-  const isStored = useIsOutboxDurable()
+  // Each letter of a draft is unsaved for a moment.
+  const isStored = useSettled(useIsOutboxDurable(), savingMs)
   const downMs = useNow() - clockOffsetMs() - since
   if (downMs < quietMs) return null
   const retry = () => {
