@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { mkdir, readFile, truncate, writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { crc32, deflateSync } from 'node:zlib'
-import type { Locator, Page } from '@playwright/test'
+import type { Locator, Page, Route } from '@playwright/test'
 import { asOwner } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { storedChunks, storePreviousOutbox } from './message-store.ts'
@@ -290,6 +290,40 @@ test('why a file is not taken stands beside it, and it can be tried again', { ta
   await expect(attached(ana.page).getByRole('alert')).toHaveCount(0)
   await send(ana.page)
   await expect(ana.page.locator('article')).toContainText('pump.dat')
+
+  const { page } = ana
+  /** Sends a message whose upload waits for the returned function. */
+  const queue = async (caption: string) => {
+    const held = Promise.withResolvers<Route>()
+    await page.route('**/files/uploads', held.resolve, { times: 1 })
+    await attach(page, [log])
+    await page.locator('textarea').fill(caption)
+    await send(page)
+    await expect(page.getByText('Waiting for files to upload…')).toBeVisible()
+    return await held.promise
+  }
+  await test.step('a message whose file is refused is marked, and its caption can go alone', async () => {
+    const upload = await queue('Crack in the hull')
+    await upload.fulfill({ status: 413, headers: { 'Holdfast-Error': 'too-large' }, body: 'Too large.' })
+    await expect(page.locator('[data-queued]')).toContainText(/Crack in the hull.*Too large.*Not sent/)
+    await expect(page.locator(`button[data-channel="${channel.id}"]`)).toContainText('Unsent')
+    await page.getByRole('button', { name: 'Remove pump.dat' }).click()
+    await expect(message(page, 'Crack in the hull')).toBeVisible()
+  })
+
+  await test.step('a sender who was removed meanwhile still has the text and the reason', async () => {
+    const upload = await queue('The valve is closed')
+    await asOwner(node, (call) => call('channels.removeMembers', { id: channel.id, members: [ana.id] }))
+    await upload.continue()
+    await expect(page.getByText('1 message or change was not sent')).toBeVisible()
+    await page.reload()
+    await page.getByRole('button', { name: 'Review' }).click()
+    const list = page.getByRole('list', { name: 'Not sent' })
+    await expect(list).toContainText(/The valve is closed\s*pump\.dat.*channel/)
+    await expectAccessible(page)
+    await list.getByRole('button', { name: 'Discard' }).click()
+    await expect.poll(() => storedChunks(page)).toBe(0)
+  })
 })
 
 test('a photo goes without its place, is small in the talk and whole in the viewer, and can be taken back', async ({

@@ -69,7 +69,8 @@ export class Outbox {
     this.person = person
     this.#table = table
     // The keys of all other rows are unique.
-    table.merge = (stored, own) => ('text' in stored ? joinDrafts(stored as SavedDraft, own as SavedDraft | null) : own)
+    table.merge = (stored, own) =>
+      'text' in stored ? joinDrafts(stored as SavedDraft, own as SavedDraft | null) : own
     this.store = createStore<OutboxState>(() => ({ ...stateOf(table.store.getState()), stored: [] }))
     const { promise, resolve } = Promise.withResolvers<void>()
     this.loaded = promise
