@@ -2,12 +2,12 @@
 
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Content, List, ListItem, Skeleton } from '@patternfly/react-core'
+import { Button, Content, List, ListItem } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { trpc } from '../../lib/api.ts'
 import { paths } from '../../lib/paths.ts'
-import { FailureAlert } from '../failures/failure-alert.tsx'
+import { QueryState } from '../failures/query-state.tsx'
 import { Link } from '../link.tsx'
 import { RelativeTime } from '../relative-time.tsx'
 import { actionText } from './action-text.ts'
@@ -19,8 +19,8 @@ const shownMax = 100
 export function TargetHistory({ target }: { target: string }) {
   const [limit, setLimit] = useState(shownAtFirst)
   const query = useQuery(trpc.audit.search.queryOptions({ target, limit }))
-  if (query.error !== null) return <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
-  if (query.data === undefined) return <Skeleton screenreaderText={t`Loading the history`} />
+  if (query.data === undefined || query.isError)
+    return <QueryState query={query} loading={t`Loading the history`} />
   const { rows, total } = query.data
   if (rows.length === 0)
     return (

@@ -37,11 +37,9 @@ export function SecretDialog({
       <ModalHeader title={title} labelId={id} />
       <ModalBody>
         <Stack hasGutter>
-          <StackItem>
-            <Alert variant="warning" isInline component="h2" title={t`The ${what} is shown only once`}>
-              {warning}
-            </Alert>
-          </StackItem>
+          <Alert variant="warning" isInline component="h2" title={t`The ${what} is shown only once`}>
+            {warning}
+          </Alert>
           <StackItem>
             <CopyableText text={secret} label={what} isWrapped />
           </StackItem>

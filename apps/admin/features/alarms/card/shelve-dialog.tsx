@@ -35,7 +35,6 @@ export function ShelveDialog({ alarm, shelveKey, onClose }: ShelveDialogProps) {
     send: async (terms) => {
       await perform({ t: 'silence', channel: alarm.channel, source: alarm.from, key: shelveKey, ...terms })
       onClose()
-      return undefined
     },
   })
   return (

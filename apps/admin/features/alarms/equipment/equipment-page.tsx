@@ -1,12 +1,13 @@
 'use client'
 
 import { t } from '@lingui/core/macro'
-import { Alert, Button, Card, CardBody, CardTitle, PageSection, Stack } from '@patternfly/react-core'
+import { Alert, Button, PageSection, Stack } from '@patternfly/react-core'
 import { useState } from 'react'
 import { Facts } from '../../../components/details/facts.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { Link } from '../../../components/link.tsx'
 import { PageHeader } from '../../../components/page/page-header.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { usePageQuery } from '../../../lib/navigation/page-query.ts'
 import { useSelectedId } from '../../../lib/navigation/use-selected-id.ts'
 import { paths } from '../../../lib/paths.ts'
@@ -68,28 +69,22 @@ function InputSections() {
   })
   return (
     <>
-      <Card>
-        <CardTitle component="h2">{t`Refused senders`}</CardTitle>
-        <CardBody>
-          <FailureAlert error={error} />
-          {missing.length > 0 && (
-            <Alert
-              variant="warning"
-              isInline
-              isPlain
-              component="p"
-              title={t`No response from ${{ nodes: missing.join(', ') }}. This list may be incomplete.`}
-            />
-          )}
-          <RefusedSenders views={views} />
-        </CardBody>
-      </Card>
-      <Card>
-        <CardTitle component="h2">{t`Inputs`}</CardTitle>
-        <CardBody>
-          <Facts label={t`Inputs`} facts={facts} />
-        </CardBody>
-      </Card>
+      <TitledCard title={t`Refused senders`}>
+        <FailureAlert error={error} />
+        {missing.length > 0 && (
+          <Alert
+            variant="warning"
+            isInline
+            isPlain
+            component="p"
+            title={t`No response from ${{ nodes: missing.join(', ') }}. This list may be incomplete.`}
+          />
+        )}
+        <RefusedSenders views={views} />
+      </TitledCard>
+      <TitledCard title={t`Inputs`}>
+        <Facts label={t`Inputs`} facts={facts} />
+      </TitledCard>
     </>
   )
 }

@@ -31,7 +31,6 @@ export function PortDialog({ view, input, onClose }: InputDialogProps) {
     send: async ({ port }) => {
       await change(port)
       onClose()
-      return undefined
     },
   })
   const title = inputTitles[input.key]

@@ -81,7 +81,6 @@ function StartForm({
       const key = text === keyText(givenKey) ? givenKey : parseKeyText(text)
       await perform({ t: 'silence', channel, ...terms, ...(source && { source }), ...(key && { key }) })
       onClose()
-      return undefined
     },
   })
   return (

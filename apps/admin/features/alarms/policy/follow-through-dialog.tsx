@@ -46,7 +46,6 @@ export function FollowThroughDialog({ policy, onClose }: { policy: AlarmPolicyVi
         clearWithinMs: clearWithin,
       })
       onClose()
-      return undefined
     },
   })
   return (

@@ -20,7 +20,6 @@ export function RingFirstDialog({ policy, onClose }: { policy: AlarmPolicyView; 
     send: async (change) => {
       await savePolicy(policy, change)
       onClose()
-      return undefined
     },
   })
   return (

@@ -35,7 +35,6 @@ export function StepDialog(props: { policy: AlarmPolicyView; index: number; onCl
     send: async ({ delay, targets }) => {
       await savePolicy(policy, { steps: policy.steps.toSpliced(index, 1, { afterMs: delay, targets }) })
       onClose()
-      return undefined
     },
   })
   return (

@@ -73,7 +73,6 @@ export function TemplateDialog(props: { policy: AlarmPolicyView; index: number; 
       const place = saved ? current.templates.findIndex(isEdited) : current.templates.length
       await savePolicy(current, { templates: current.templates.toSpliced(place, 1, template) })
       onClose()
-      return undefined
     },
   })
   return (

@@ -49,7 +49,6 @@ export function ForwardingDialog({ status, onSaved, onClose }: ForwardingDialogP
         await api.auditForwarding.set.mutate({ version, server, ...(start !== 'continue' && { start }) }),
       )
       onClose()
-      return undefined
     },
   })
   return (

@@ -15,7 +15,6 @@ import {
   ModalHeader,
   ProgressStep,
   ProgressStepper,
-  Skeleton,
 } from '@patternfly/react-core'
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { type FormEvent, useState } from 'react'
@@ -24,6 +23,7 @@ import { TypedText } from '../../../components/dialogs/confirm-dialog.tsx'
 import { Dialog } from '../../../components/dialogs/dialog.tsx'
 import { Ellipsis } from '../../../components/ellipsis.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
@@ -89,11 +89,7 @@ export function RecoveryWizard({ onRestart, onClose }: RecoveryWizardProps) {
           ))}
         </ProgressStepper>
         {plan.data === undefined ? (
-          plan.error ? (
-            <FailureAlert error={plan.error} onRetry={() => void plan.refetch()} />
-          ) : (
-            <Skeleton height="10rem" screenreaderText={t`Querying the remaining nodes`} />
-          )
+          <QueryState query={plan} loading={t`Querying the remaining nodes`} height="10rem" />
         ) : step === 0 ? (
           <Compare plan={plan.data} />
         ) : step === 1 ? (

@@ -8,7 +8,7 @@ import {
 import { textOf } from '@holdfast/api/contract/text-fields'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, Button, Card, CardBody, CardTitle, Content, Flex, Stack } from '@patternfly/react-core'
+import { Alert, Button, Content, Flex, Stack } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { BusyButton } from '../../../components/busy-button.tsx'
@@ -21,6 +21,7 @@ import { TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { useNow } from '../../../components/hooks/use-now.ts'
 import { useToasts } from '../../../components/notice/toasts.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
@@ -50,49 +51,44 @@ export function SharedAddressCard({ isSingle = false }: { isSingle?: boolean }) 
   const result = view.tests.find(({ id }) => id === test?.id)
   const isTesting = test !== null && result === undefined && now - test.at < testMs
   return (
-    <Card isCompact>
-      <CardTitle component="h2">
-        <Trans>Shared address</Trans>
-      </CardTitle>
-      <CardBody>
-        <Stack hasGutter>
-          {view.address === null ? (
-            <Content component="p">
-              <Trans>
-                Pagers and equipment know only one address, and stop working if its node fails. A shared
-                address moves to a working node within seconds.
-              </Trans>
-            </Content>
-          ) : (
-            <AddressFacts view={view} />
-          )}
-          {test !== null && !isTesting && view.address !== null && (
-            <TestResult from={test.from} pauseMs={result?.pauseMs ?? null} />
-          )}
-          {may('sharedAddress.set') && (
-            <Flex gap={{ default: 'gapSm' }}>
-              <Button variant="secondary" isDisabled={isSingle} onClick={() => setDialog('set')}>
-                {view.address === null ? t`Set shared address…` : t`Change…`}
-              </Button>
-              {view.address !== null && (
-                <>
-                  <BusyButton
-                    variant="secondary"
-                    isDisabled={isSingle}
-                    isBusy={isTesting}
-                    onClick={() => setDialog('test')}
-                  >
-                    <Trans>Test handover…</Trans>
-                  </BusyButton>
-                  <Button variant="link" onClick={() => setDialog('clear')}>
-                    <Trans>Remove…</Trans>
-                  </Button>
-                </>
-              )}
-            </Flex>
-          )}
-        </Stack>
-      </CardBody>
+    <TitledCard title={t`Shared address`} isCompact>
+      <Stack hasGutter>
+        {view.address === null ? (
+          <Content component="p">
+            <Trans>
+              Pagers and equipment know only one address, and stop working if its node fails. A shared address
+              moves to a working node within seconds.
+            </Trans>
+          </Content>
+        ) : (
+          <AddressFacts view={view} />
+        )}
+        {test !== null && !isTesting && view.address !== null && (
+          <TestResult from={test.from} pauseMs={result?.pauseMs ?? null} />
+        )}
+        {may('sharedAddress.set') && (
+          <Flex gap={{ default: 'gapSm' }}>
+            <Button variant="secondary" isDisabled={isSingle} onClick={() => setDialog('set')}>
+              {view.address === null ? t`Set shared address…` : t`Change…`}
+            </Button>
+            {view.address !== null && (
+              <>
+                <BusyButton
+                  variant="secondary"
+                  isDisabled={isSingle}
+                  isBusy={isTesting}
+                  onClick={() => setDialog('test')}
+                >
+                  <Trans>Test handover…</Trans>
+                </BusyButton>
+                <Button variant="link" onClick={() => setDialog('clear')}>
+                  <Trans>Remove…</Trans>
+                </Button>
+              </>
+            )}
+          </Flex>
+        )}
+      </Stack>
       {dialog === 'set' && <SetDialog current={view.address} onClose={close} />}
       {dialog === 'test' && (
         <ConfirmDialog
@@ -124,7 +120,7 @@ export function SharedAddressCard({ isSingle = false }: { isSingle?: boolean }) 
           </Trans>
         </ConfirmDialog>
       )}
-    </Card>
+    </TitledCard>
   )
 }
 

@@ -82,16 +82,14 @@ export function NodesFiles() {
   const failure = { error: nodes.error, onRetry: () => void nodes.refetch() }
   return (
     <Stack hasGutter>
-      <StackItem>
-        <DataTable
-          label={t`Nodes`}
-          columns={nodeColumns}
-          rows={nodes.data}
-          rowKey={(row) => row.node}
-          {...failure}
-          empty={{ title: t`No nodes`, body: t`The facility’s nodes are listed here.` }}
-        />
-      </StackItem>
+      <DataTable
+        label={t`Nodes`}
+        columns={nodeColumns}
+        rows={nodes.data}
+        rowKey={(row) => row.node}
+        {...failure}
+        empty={{ title: t`No nodes`, body: t`The facility’s nodes are listed here.` }}
+      />
       {uploads !== undefined && (
         <StackItem>
           <Title headingLevel="h2" size="md">

@@ -2,12 +2,13 @@
 
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Flex, Skeleton, Stack, StackItem, Title, ToggleGroup, ToggleGroupItem } from '@patternfly/react-core'
+import { Flex, Stack, StackItem, Title, ToggleGroup, ToggleGroupItem } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
 import { TargetHistory } from '../../../components/audit/target-history.tsx'
 import { DetailDrawer } from '../../../components/details/detail-drawer.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { formatBytes } from '../../../lib/format.ts'
@@ -62,8 +63,7 @@ export function StoredFilesTab({ frame }: { frame: (content: ReactNode) => React
       onClose={() => select(null)}
       detail={
         <Stack hasGutter>
-          <FailureAlert error={detail.error} onRetry={() => void detail.refetch()} />
-          {file === undefined && detail.error === null && <Skeleton screenreaderText={t`Loading the file`} />}
+          <QueryState query={detail} loading={t`Loading the file`} />
           {file && <FileDetail file={file} />}
           {file && may('audit.search') && (
             <StackItem>

@@ -2,13 +2,15 @@
 
 import { isLargeSuspension, type LdapSyncReport, type LdapSyncStatus } from '@holdfast/api/contract/ldap-sync'
 import { t } from '@lingui/core/macro'
-import { Alert, Button, Card, CardBody, CardTitle, Flex, Skeleton, Stack } from '@patternfly/react-core'
+import { Alert, Button, Flex, Stack } from '@patternfly/react-core'
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { BusyButton } from '../../../components/busy-button.tsx'
 import { Facts } from '../../../components/details/facts.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { api, trpc } from '../../../lib/api.ts'
 import { formatDateTime, formatNumber } from '../../../lib/format.ts'
 import { RenderedText } from '../../../live/use-node-text.ts'
@@ -47,57 +49,53 @@ export function SyncCard() {
   })
   const isRunErrorShown = run.error !== null && run.error.message === status?.failure?.message
   return (
-    <Card role="region" aria-label={t`Sync`}>
-      <CardTitle component="h2">{t`Sync`}</CardTitle>
-      <CardBody>
-        <Stack hasGutter>
-          <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
-          {query.isPending && <Skeleton height="5rem" screenreaderText={t`Loading`} />}
-          {status?.hold && (
-            <Alert variant="warning" isInline component="p" title={t`The sync needs an owner’s confirmation`}>
-              {holdText(status.hold)}{' '}
-              {isLargeSuspension(status.hold)
-                ? t`No sync has been applied since ${{ time: formatDateTime(status.hold.since) }}.`
-                : t`Only suspensions have been applied since ${{ time: formatDateTime(status.hold.since) }}.`}
-            </Alert>
-          )}
-          {status?.failure && (
-            <Alert
-              variant="danger"
-              isInline
-              role="alert"
-              component="p"
-              title={t`The sync has been failing since ${{ time: formatDateTime(status.failure.since) }}`}
+    <TitledCard title={t`Sync`} role="region" aria-label={t`Sync`}>
+      <Stack hasGutter>
+        <QueryState query={query} loading={t`Loading`} height="5rem" />
+        {status?.hold && (
+          <Alert variant="warning" isInline component="p" title={t`The sync needs an owner’s confirmation`}>
+            {holdText(status.hold)}{' '}
+            {isLargeSuspension(status.hold)
+              ? t`No sync has been applied since ${{ time: formatDateTime(status.hold.since) }}.`
+              : t`Only suspensions have been applied since ${{ time: formatDateTime(status.hold.since) }}.`}
+          </Alert>
+        )}
+        {status?.failure && (
+          <Alert
+            variant="danger"
+            isInline
+            role="alert"
+            component="p"
+            title={t`The sync has been failing since ${{ time: formatDateTime(status.failure.since) }}`}
+          >
+            <RenderedText text={status.failure.text ?? status.failure.message} />
+          </Alert>
+        )}
+        {status && <Facts label={t`Sync status`} facts={factsOf(status)} />}
+        {!isRunErrorShown && <FailureAlert error={run.error} />}
+        {mayRun && (
+          <Flex gap={{ default: 'gapSm' }}>
+            {!status?.hold && (
+              <BusyButton variant="secondary" isBusy={run.isPending} onClick={() => run.mutate()}>
+                {t`Sync now`}
+              </BusyButton>
+            )}
+            <Button
+              variant={status?.hold ? 'primary' : 'secondary'}
+              onClick={() => {
+                run.reset()
+                setDialog('review')
+              }}
             >
-              <RenderedText text={status.failure.text ?? status.failure.message} />
-            </Alert>
-          )}
-          {status && <Facts label={t`Sync status`} facts={factsOf(status)} />}
-          {!isRunErrorShown && <FailureAlert error={run.error} />}
-          {mayRun && (
-            <Flex gap={{ default: 'gapSm' }}>
-              {!status?.hold && (
-                <BusyButton variant="secondary" isBusy={run.isPending} onClick={() => run.mutate()}>
-                  {t`Sync now`}
-                </BusyButton>
-              )}
-              <Button
-                variant={status?.hold ? 'primary' : 'secondary'}
-                onClick={() => {
-                  run.reset()
-                  setDialog('review')
-                }}
-              >
-                {t`Review sync…`}
-              </Button>
-              <Button variant="secondary" onClick={() => setDialog('link')}>{t`Link accounts…`}</Button>
-            </Flex>
-          )}
-        </Stack>
-      </CardBody>
+              {t`Review sync…`}
+            </Button>
+            <Button variant="secondary" onClick={() => setDialog('link')}>{t`Link accounts…`}</Button>
+          </Flex>
+        )}
+      </Stack>
       {dialog === 'review' && <ReviewDialog onApplied={show} onClose={close} />}
       {dialog === 'link' && <LinkAllDialog providers={['ldap']} onClose={close} />}
       {typeof dialog === 'object' && dialog !== null && <ResultDialog report={dialog} onClose={close} />}
-    </Card>
+    </TitledCard>
   )
 }

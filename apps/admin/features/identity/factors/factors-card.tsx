@@ -3,11 +3,12 @@
 import type { FactorView } from '@holdfast/api/contract/factors'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Card, CardBody, CardTitle, Content, Flex } from '@patternfly/react-core'
+import { Button, Content, Flex } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { api, trpc } from '../../../lib/api.ts'
@@ -50,41 +51,36 @@ export function FactorsCard() {
   const isLocal = useOwnProviders().length === 0
   const has = factors.length > 0
   return (
-    <Card className="hf-form-card">
-      <CardTitle component="h2">
-        <Trans>Second factor</Trans>
-      </CardTitle>
-      <CardBody>
-        <Content component="p">
-          {isLocal && !hasPassword
-            ? t`You sign in with a passkey only and have no password.`
-            : has
-              ? t`Signing in requires one of these factors in addition to your password. A passkey also works without the password.`
-              : t`Add a passkey or an authenticator app, so that a stolen password is not enough to sign in.`}
-        </Content>
-        {has && (
-          <DataTable
-            label={t`Second factors`}
-            columns={columns}
-            rows={factors}
-            rowKey={({ id }) => id}
-            empty={{ title: t`None`, body: '' }}
-          />
+    <TitledCard title={t`Second factor`} className="hf-form-card">
+      <Content component="p">
+        {isLocal && !hasPassword
+          ? t`You sign in with a passkey only and have no password.`
+          : has
+            ? t`Signing in requires one of these factors in addition to your password. A passkey also works without the password.`
+            : t`Add a passkey or an authenticator app, so that a stolen password is not enough to sign in.`}
+      </Content>
+      {has && (
+        <DataTable
+          label={t`Second factors`}
+          columns={columns}
+          rows={factors}
+          rowKey={({ id }) => id}
+          empty={{ title: t`None`, body: '' }}
+        />
+      )}
+      <Flex className="hf-gap-above" gap={{ default: 'gapSm' }}>
+        <Button variant="secondary" onClick={() => setAdding('passkey')}>
+          <Trans>Add a passkey</Trans>
+        </Button>
+        <Button variant="secondary" onClick={() => setAdding('code')}>
+          <Trans>Add an authenticator app</Trans>
+        </Button>
+        {isLocal && hasPassword && factors.some(({ kind }) => kind === 'passkey') && (
+          <Button variant="link" onClick={() => setDropping(true)}>
+            <Trans>Use passkeys only</Trans>
+          </Button>
         )}
-        <Flex className="hf-gap-above" gap={{ default: 'gapSm' }}>
-          <Button variant="secondary" onClick={() => setAdding('passkey')}>
-            <Trans>Add a passkey</Trans>
-          </Button>
-          <Button variant="secondary" onClick={() => setAdding('code')}>
-            <Trans>Add an authenticator app</Trans>
-          </Button>
-          {isLocal && hasPassword && factors.some(({ kind }) => kind === 'passkey') && (
-            <Button variant="link" onClick={() => setDropping(true)}>
-              <Trans>Use passkeys only</Trans>
-            </Button>
-          )}
-        </Flex>
-      </CardBody>
+      </Flex>
       {adding === 'code' && <AddCodeDialog onClose={() => setAdding(null)} />}
       {adding === 'passkey' && <AddPasskeyDialog onClose={() => setAdding(null)} />}
       {isDropping && (
@@ -121,6 +117,6 @@ export function FactorsCard() {
             : t`You can no longer use it to sign in.`}
         </ConfirmDialog>
       )}
-    </Card>
+    </TitledCard>
   )
 }

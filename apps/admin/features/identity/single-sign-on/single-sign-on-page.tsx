@@ -7,7 +7,6 @@ import {
   Button,
   Card,
   CardBody,
-  CardTitle,
   List,
   ListItem,
   PageSection,
@@ -20,6 +19,7 @@ import { CopyableText } from '../../../components/copyable-text.tsx'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { PageHeader } from '../../../components/page/page-header.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { settingsHelp } from '../../../lib/help.ts'
@@ -104,20 +104,17 @@ export function SingleSignOnPage() {
 
 function RedirectUris({ uris }: { uris: string[] }) {
   return (
-    <Card>
-      <CardTitle component="h2">{t`Redirect URIs`}</CardTitle>
-      <CardBody>
-        <p className="hf-gap-below">
-          {t`At the provider, create a client with the authorization code flow. Register a redirect URI for every address at which people open Holdfast.`}
-        </p>
-        <List isPlain aria-label={t`Redirect URIs`}>
-          {uris.map((uri) => (
-            <ListItem key={uri}>
-              <CopyableText text={uri} label={uri} isWrapped />
-            </ListItem>
-          ))}
-        </List>
-      </CardBody>
-    </Card>
+    <TitledCard title={t`Redirect URIs`}>
+      <p className="hf-gap-below">
+        {t`At the provider, create a client with the authorization code flow. Register a redirect URI for every address at which people open Holdfast.`}
+      </p>
+      <List isPlain aria-label={t`Redirect URIs`}>
+        {uris.map((uri) => (
+          <ListItem key={uri}>
+            <CopyableText text={uri} label={uri} isWrapped />
+          </ListItem>
+        ))}
+      </List>
+    </TitledCard>
   )
 }

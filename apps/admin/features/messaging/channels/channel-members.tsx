@@ -144,11 +144,9 @@ export function ChannelMembers({ channel }: { channel: ChannelMembership }) {
 
   return (
     <Stack hasGutter>
-      <StackItem>
-        <Title headingLevel="h3" size="md">
-          {plural({ count: channel.memberCount }, { one: '# member', other: '# members' })}
-        </Title>
-      </StackItem>
+      <Title headingLevel="h3" size="md">
+        {plural({ count: channel.memberCount }, { one: '# member', other: '# members' })}
+      </Title>
       {channel.groups.length > 0 && (
         <StackItem>
           <LabelGroup categoryName={t`Groups`} numLabels={12}>

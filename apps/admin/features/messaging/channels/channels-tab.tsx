@@ -4,7 +4,7 @@ import type { ChannelView } from '@holdfast/api/contract/channels'
 import { importRefusal, makeDefaultRefusal } from '@holdfast/api/contract/permissions/channels'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, ExpandableSection, Skeleton, Stack, StackItem, Switch, Title } from '@patternfly/react-core'
+import { Button, ExpandableSection, Stack, StackItem, Switch, Title } from '@patternfly/react-core'
 import { HashtagIcon } from '@patternfly/react-icons/dist/esm/icons/hashtag-icon'
 import { keepPreviousData, useMutation, useQuery } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
@@ -12,7 +12,7 @@ import { TargetHistory } from '../../../components/audit/target-history.tsx'
 import { DetailDrawer } from '../../../components/details/detail-drawer.tsx'
 import { Facts } from '../../../components/details/facts.tsx'
 import { Ellipsis } from '../../../components/ellipsis.tsx'
-import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { Link } from '../../../components/link.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
@@ -170,10 +170,7 @@ export function ChannelsTab({ frame }: { frame: (content: ReactNode, actions: Re
       onClose={() => select(null)}
       detail={
         <Stack hasGutter>
-          <FailureAlert error={detail.error} onRetry={() => void detail.refetch()} />
-          {channel === undefined && detail.error === null && (
-            <Skeleton screenreaderText={t`Loading the channel`} />
-          )}
+          <QueryState query={detail} loading={t`Loading the channel`} />
           {channel && (
             <>
               <Facts

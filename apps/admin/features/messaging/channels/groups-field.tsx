@@ -2,10 +2,10 @@
 
 import { limits } from '@holdfast/api/contract/limits'
 import { plural, t } from '@lingui/core/macro'
-import { Content, Skeleton } from '@patternfly/react-core'
+import { Content } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { Checklist } from '../../../components/checklist.tsx'
-import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { CustomField, type FieldProps } from '../../../components/forms/custom-field.tsx'
 import { trpc } from '../../../lib/api.ts'
 
@@ -30,8 +30,8 @@ export function GroupsField({
 
 function GroupPicker({ picked, onChange, without = [] }: GroupPickerProps) {
   const query = useQuery(trpc.groups.list.queryOptions({ limit: limits.listRows }))
-  if (query.error !== null) return <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
-  if (query.data === undefined) return <Skeleton screenreaderText={t`Loading the groups`} />
+  if (query.data === undefined || query.isError)
+    return <QueryState query={query} loading={t`Loading the groups`} />
   const offered = query.data.rows.filter((group) => !without.some(({ id }) => id === group.id))
   if (offered.length === 0)
     return (

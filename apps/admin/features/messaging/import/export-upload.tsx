@@ -4,11 +4,12 @@ import { createImport } from '@holdfast/api/client/create-import'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { ImportView } from '@holdfast/api/contract/imports'
 import { t } from '@lingui/core/macro'
-import { Button, Card, CardBody, CardTitle, FileUpload, Progress, Stack } from '@patternfly/react-core'
+import { Button, FileUpload, Progress, Stack } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
 import { useEffect, useRef, useState } from 'react'
 import { useUnloadWarning } from '../../../components/dialogs/unsaved-changes.ts'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { api } from '../../../lib/api.ts'
 import { formatBytes } from '../../../lib/format.ts'
 import { uploadFile } from '../../../lib/upload.ts'
@@ -56,44 +57,41 @@ export function ExportUpload({ onUploading, onUploaded }: ExportUploadProps) {
   useUnloadWarning(isPending)
   useEffect(() => () => pause.current?.abort(), [])
   return (
-    <Card>
-      <CardTitle component="h2">{t`Upload an export`}</CardTitle>
-      <CardBody>
-        <Stack hasGutter className="hf-form-card">
-          <p>
-            {t`Choose a Mattermost bulk export: a JSONL file, or a ZIP archive with attachments. Convert exports of Slack and Rocket.Chat with mmetl first. Uploading changes nothing.`}
-          </p>
-          <FileUpload
-            // A new input accepts the same file again.
-            key={upload.status}
-            id="import-export"
-            filename={upload.isSuccess && !isPaused ? '' : (file?.name ?? '')}
-            filenamePlaceholder={t`JSONL file or ZIP archive`}
-            browseButtonText={t`Choose export…`}
-            hideDefaultPreview
-            isDisabled={isPending}
-            isClearButtonDisabled={!upload.isError && !isPaused}
-            // `onFileInputChange` fires twice per file.
-            dropzoneProps={{ disabled: isPending, onDropAccepted: ([chosen]) => chosen && start(chosen) }}
-            onClearClick={upload.reset}
-          />
-          {file && (isPending || isPaused) && (
-            <>
-              <Progress
-                title={isPaused ? t`Upload paused` : t`Uploading. Keep this page open.`}
-                value={(sentBytes / file.size) * 100}
-                label={t`${{ sent: formatBytes(sentBytes) }} of ${{ size: formatBytes(file.size) }}`}
-              />
-              <div>
-                <Button variant="secondary" onClick={() => (isPaused ? start(file) : pause.current?.abort())}>
-                  {isPaused ? t`Continue upload` : t`Pause upload`}
-                </Button>
-              </div>
-            </>
-          )}
-          <FailureAlert error={upload.error} onRetry={file?.size ? () => start(file) : undefined} />
-        </Stack>
-      </CardBody>
-    </Card>
+    <TitledCard title={t`Upload an export`}>
+      <Stack hasGutter className="hf-form-card">
+        <p>
+          {t`Choose a Mattermost bulk export: a JSONL file, or a ZIP archive with attachments. Convert exports of Slack and Rocket.Chat with mmetl first. Uploading changes nothing.`}
+        </p>
+        <FileUpload
+          // A new input accepts the same file again.
+          key={upload.status}
+          id="import-export"
+          filename={upload.isSuccess && !isPaused ? '' : (file?.name ?? '')}
+          filenamePlaceholder={t`JSONL file or ZIP archive`}
+          browseButtonText={t`Choose export…`}
+          hideDefaultPreview
+          isDisabled={isPending}
+          isClearButtonDisabled={!upload.isError && !isPaused}
+          // `onFileInputChange` fires twice per file.
+          dropzoneProps={{ disabled: isPending, onDropAccepted: ([chosen]) => chosen && start(chosen) }}
+          onClearClick={upload.reset}
+        />
+        {file && (isPending || isPaused) && (
+          <>
+            <Progress
+              title={isPaused ? t`Upload paused` : t`Uploading. Keep this page open.`}
+              value={(sentBytes / file.size) * 100}
+              label={t`${{ sent: formatBytes(sentBytes) }} of ${{ size: formatBytes(file.size) }}`}
+            />
+            <div>
+              <Button variant="secondary" onClick={() => (isPaused ? start(file) : pause.current?.abort())}>
+                {isPaused ? t`Continue upload` : t`Pause upload`}
+              </Button>
+            </div>
+          </>
+        )}
+        <FailureAlert error={upload.error} onRetry={file?.size ? () => start(file) : undefined} />
+      </Stack>
+    </TitledCard>
   )
 }

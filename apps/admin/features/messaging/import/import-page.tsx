@@ -2,11 +2,12 @@
 
 import { type ImportView, isImportRunning } from '@holdfast/api/contract/imports'
 import { t } from '@lingui/core/macro'
-import { Card, CardBody, CardTitle, PageSection, Stack } from '@patternfly/react-core'
+import { PageSection, Stack } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { PageHeader } from '../../../components/page/page-header.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
@@ -59,20 +60,17 @@ export function ImportPage() {
           <FailureAlert error={list.error ?? shown.error} />
           {shown.data && !isUploading && <ImportDetail key={shown.data.id} view={shown.data} />}
           {list.data?.some((view) => view.id !== id) && !isUploading && (
-            <Card>
-              <CardTitle component="h2">{t`All imports`}</CardTitle>
-              <CardBody>
-                <DataTable
-                  label={t`All imports`}
-                  columns={columns}
-                  rows={list.data}
-                  rowKey={(view) => view.id}
-                  empty={{ title: t`No imports`, body: null }}
-                  openKey={id ?? null}
-                  onOpen={(view) => select(view.id)}
-                />
-              </CardBody>
-            </Card>
+            <TitledCard title={t`All imports`}>
+              <DataTable
+                label={t`All imports`}
+                columns={columns}
+                rows={list.data}
+                rowKey={(view) => view.id}
+                empty={{ title: t`No imports`, body: null }}
+                openKey={id ?? null}
+                onOpen={(view) => select(view.id)}
+              />
+            </TitledCard>
           )}
         </Stack>
       </PageSection>

@@ -10,9 +10,10 @@ import {
   importLimits,
 } from '@holdfast/api/contract/imports'
 import { t } from '@lingui/core/macro'
-import { Card, CardBody, CardTitle, Flex } from '@patternfly/react-core'
+import { Flex } from '@patternfly/react-core'
 import { Table, Tbody, Td, Th, Thead, Tr } from '@patternfly/react-table'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { type CsvColumns, ExportButton } from '../../../components/tables/export-button.tsx'
@@ -138,36 +139,31 @@ export function ImportReport({ view: { id, finishedAt, reportCounts } }: { view:
   })
   const { skipped, changed } = reportCounts
   return (
-    <Card>
-      <CardTitle component="h2">{t`Report`}</CardTitle>
-      <CardBody>
-        {skipped + changed === 0 ? (
-          <p>{t`No items were skipped or changed.`}</p>
-        ) : (
-          <DataTable
-            label={t`Report`}
-            columns={columns}
-            rows={data?.rows}
-            rowKey={rowKey}
-            error={error}
-            onRetry={() => void refetch()}
-            empty={{ title: t`No items`, body: null }}
-            paging={
-              data && data.total > pageRows ? { offset, limit, onChange, total: data.total } : undefined
-            }
-            toolbar={
-              <Flex justifyContent={{ default: 'justifyContentSpaceBetween' }}>
-                <p>
-                  {t`Skipped: ${{ skipped: formatNumber(skipped) }}. Changed: ${{ changed: formatNumber(changed) }}.`}{' '}
-                  {skipped + changed > importLimits.reportRows &&
-                    t`Only the first ${{ limit: formatNumber(importLimits.reportRows) }} items are listed.`}
-                </p>
-                <ExportButton name="import-report" columns={csvColumns} loadPage={loadPage} rowKey={rowKey} />
-              </Flex>
-            }
-          />
-        )}
-      </CardBody>
-    </Card>
+    <TitledCard title={t`Report`}>
+      {skipped + changed === 0 ? (
+        <p>{t`No items were skipped or changed.`}</p>
+      ) : (
+        <DataTable
+          label={t`Report`}
+          columns={columns}
+          rows={data?.rows}
+          rowKey={rowKey}
+          error={error}
+          onRetry={() => void refetch()}
+          empty={{ title: t`No items`, body: null }}
+          paging={data && data.total > pageRows ? { offset, limit, onChange, total: data.total } : undefined}
+          toolbar={
+            <Flex justifyContent={{ default: 'justifyContentSpaceBetween' }}>
+              <p>
+                {t`Skipped: ${{ skipped: formatNumber(skipped) }}. Changed: ${{ changed: formatNumber(changed) }}.`}{' '}
+                {skipped + changed > importLimits.reportRows &&
+                  t`Only the first ${{ limit: formatNumber(importLimits.reportRows) }} items are listed.`}
+              </p>
+              <ExportButton name="import-report" columns={csvColumns} loadPage={loadPage} rowKey={rowKey} />
+            </Flex>
+          }
+        />
+      )}
+    </TitledCard>
   )
 }

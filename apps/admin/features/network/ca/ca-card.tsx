@@ -3,11 +3,12 @@
 import type { CaLaggard, CaView } from '@holdfast/api/contract/ca'
 import { ph, plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Card, CardBody, CardTitle, Content } from '@patternfly/react-core'
+import { Button, Content } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { Facts } from '../../../components/details/facts.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { trpc } from '../../../lib/api.ts'
@@ -29,36 +30,31 @@ export function CaCard() {
   const [dialog, setDialog] = useState<'replace' | 'end' | null>(null)
   const close = () => setDialog(null)
   return (
-    <Card className="hf-form-card">
-      <CardTitle component="h2">
-        <Trans>Permitted names</Trans>
-      </CardTitle>
-      <CardBody>
-        <FailureAlert error={state.error} onRetry={() => void state.refetch()} />
-        {state.data && (
-          <>
-            <Facts
-              label={t`Names that the CA may sign`}
-              facts={[
-                { term: t`Domain`, value: state.data.domain ?? t`None` },
-                { term: t`Additional host names`, value: publicText(state.data) },
-              ]}
-            />
-            {state.data.former === null ? (
-              may('ca.replace') && (
-                <Button variant="secondary" className="hf-gap-above" onClick={() => setDialog('replace')}>
-                  <Trans>Replace the CA…</Trans>
-                </Button>
-              )
-            ) : (
-              <Laggards {...state.data.former} {...(may('ca.end') && { onEnd: () => setDialog('end') })} />
-            )}
-          </>
-        )}
-      </CardBody>
+    <TitledCard title={t`Permitted names`} className="hf-form-card">
+      <FailureAlert error={state.error} onRetry={() => void state.refetch()} />
+      {state.data && (
+        <>
+          <Facts
+            label={t`Names that the CA may sign`}
+            facts={[
+              { term: t`Domain`, value: state.data.domain ?? t`None` },
+              { term: t`Additional host names`, value: publicText(state.data) },
+            ]}
+          />
+          {state.data.former === null ? (
+            may('ca.replace') && (
+              <Button variant="secondary" className="hf-gap-above" onClick={() => setDialog('replace')}>
+                <Trans>Replace the CA…</Trans>
+              </Button>
+            )
+          ) : (
+            <Laggards {...state.data.former} {...(may('ca.end') && { onEnd: () => setDialog('end') })} />
+          )}
+        </>
+      )}
       {dialog === 'replace' && state.data && <ReplaceCaDialog present={state.data} onClose={close} />}
       {dialog === 'end' && <EndCaDialog onClose={close} />}
-    </Card>
+    </TitledCard>
   )
 }
 

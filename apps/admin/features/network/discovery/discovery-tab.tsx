@@ -1,11 +1,11 @@
 'use client'
 
 import { t } from '@lingui/core/macro'
-import { Trans } from '@lingui/react/macro'
-import { Alert, Card, CardBody, CardTitle, Skeleton, Stack, StackItem } from '@patternfly/react-core'
+import { Alert, Stack, StackItem } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
-import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { DirectOnly } from '../../../components/page/direct-only.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { DiscoveryForm } from './discovery-form.tsx'
@@ -31,60 +31,35 @@ function Discovery() {
   const node = useQuery(trpc.settings.node.queryOptions())
   const mayChange = may('settings.updateNode')
   if (node.data === undefined)
-    return node.error ? (
-      <FailureAlert error={node.error} onRetry={() => void node.refetch()} />
-    ) : (
-      <Skeleton height="20rem" screenreaderText={t`Loading the node’s settings`} />
-    )
+    return <QueryState query={node} loading={t`Loading the node’s settings`} height="20rem" />
   return (
     <Stack hasGutter>
-      <StackItem>
-        <Card className="hf-form-card">
-          <CardTitle component="h2">
-            <Trans>Node discovery</Trans>
-          </CardTitle>
-          <CardBody>
-            {!mayChange && (
-              <Alert
-                variant="info"
-                isInline
-                className="hf-gap-below"
-                title={t`Only an owner, operator or installer can change these settings.`}
-              />
-            )}
-            <DiscoveryForm settings={node.data} isReadOnly={!mayChange} />
-          </CardBody>
-        </Card>
-      </StackItem>
-      <StackItem>
-        <Card>
-          <CardTitle component="h2">
-            <Trans>Network interfaces</Trans>
-            <p className="hf-subtle hf-lead">
-              <Trans>By default, the node is announced only on the facility’s local network.</Trans>
-            </p>
-          </CardTitle>
-          <CardBody>
-            <InterfacesTable rows={node.data.interfaces} />
-          </CardBody>
-        </Card>
-      </StackItem>
+      <TitledCard title={t`Node discovery`} className="hf-form-card">
+        {!mayChange && (
+          <Alert
+            variant="info"
+            isInline
+            className="hf-gap-below"
+            title={t`Only an owner, operator or installer can change these settings.`}
+          />
+        )}
+        <DiscoveryForm settings={node.data} isReadOnly={!mayChange} />
+      </TitledCard>
+      <TitledCard
+        title={t`Network interfaces`}
+        description={t`By default, the node is announced only on the facility’s local network.`}
+      >
+        <InterfacesTable rows={node.data.interfaces} />
+      </TitledCard>
       {may('discovery.dns') && (
         <StackItem>
           <DnsCard />
         </StackItem>
       )}
       {may('discovery.peers') && (
-        <StackItem>
-          <Card>
-            <CardTitle component="h2">
-              <Trans>Discovered nodes</Trans>
-            </CardTitle>
-            <CardBody>
-              <PeersTable />
-            </CardBody>
-          </Card>
-        </StackItem>
+        <TitledCard title={t`Discovered nodes`}>
+          <PeersTable />
+        </TitledCard>
       )}
     </Stack>
   )

@@ -4,22 +4,13 @@ import { edgeInvitationMinutes, edgeInvite } from '@holdfast/api/contract/edges'
 import { limits } from '@holdfast/api/contract/limits'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import {
-  Alert,
-  Button,
-  Content,
-  ModalBody,
-  ModalFooter,
-  ModalHeader,
-  Skeleton,
-  Stack,
-} from '@patternfly/react-core'
+import { Alert, Button, Content, ModalBody, ModalFooter, ModalHeader, Stack } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { Checklist } from '../../../components/checklist.tsx'
 import { CopyableText } from '../../../components/copyable-text.tsx'
 import { OnceDialog } from '../../../components/dialogs/dialog.tsx'
-import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { ChoicesField, daysChoice } from '../../../components/forms/choice-field.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { TextField } from '../../../components/forms/text-field.tsx'
@@ -154,9 +145,8 @@ function GroupPicker({
   onChange: (picked: string[]) => void
 }) {
   const groups = useQuery(trpc.groups.list.queryOptions({ limit: limits.listRows }))
-  if (groups.error !== null)
-    return <FailureAlert error={groups.error} onRetry={() => void groups.refetch()} />
-  if (groups.data === undefined) return <Skeleton screenreaderText={t`Loading the groups`} />
+  if (groups.data === undefined || groups.isError)
+    return <QueryState query={groups} loading={t`Loading the groups`} />
   return <Checklist of={t`groups`} items={groups.data.rows} picked={picked} onChange={onChange} />
 }
 
@@ -168,9 +158,8 @@ function ChannelPicker({
   onChange: (picked: string[]) => void
 }) {
   const channels = useQuery(trpc.channels.listAll.queryOptions({ limit: limits.listRows, archived: false }))
-  if (channels.error !== null)
-    return <FailureAlert error={channels.error} onRetry={() => void channels.refetch()} />
-  if (channels.data === undefined) return <Skeleton screenreaderText={t`Loading the channels`} />
+  if (channels.data === undefined || channels.isError)
+    return <QueryState query={channels} loading={t`Loading the channels`} />
   const items = channels.data.rows.map(({ id, title }) => ({ id, name: title }))
   return <Checklist of={t`channels`} items={items} picked={picked} onChange={onChange} />
 }

@@ -2,9 +2,9 @@
 
 import type { FormerEdgeView } from '@holdfast/api/contract/edges'
 import { t } from '@lingui/core/macro'
-import { Card, CardBody, CardTitle } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { trpc } from '../../../lib/api.ts'
@@ -35,19 +35,16 @@ export function FormerEdges() {
   ]
   const Dialog = dialog?.kind === 'found' ? FoundDialog : LostDialog
   return (
-    <Card isCompact>
-      <CardTitle component="h2">{t`Removed edge nodes`}</CardTitle>
-      <CardBody>
-        <DataTable
-          label={t`Removed edge nodes`}
-          columns={columns}
-          rows={former.data}
-          rowKey={(row) => row.id}
-          {...(may('edges.remove') && { actions })}
-          empty={{ title: t`None`, body: '' }}
-        />
-        {dialog !== null && <Dialog edge={dialog.edge} onClose={() => setDialog(null)} />}
-      </CardBody>
-    </Card>
+    <TitledCard title={t`Removed edge nodes`} isCompact>
+      <DataTable
+        label={t`Removed edge nodes`}
+        columns={columns}
+        rows={former.data}
+        rowKey={(row) => row.id}
+        {...(may('edges.remove') && { actions })}
+        empty={{ title: t`None`, body: '' }}
+      />
+      {dialog !== null && <Dialog edge={dialog.edge} onClose={() => setDialog(null)} />}
+    </TitledCard>
   )
 }

@@ -25,7 +25,6 @@ export function LineDialog({ edge, onClose }: { edge: EdgeView; onClose: () => v
       await api.edges.line.mutate({ id, line: { kbits, hourlyKb } })
       await refreshEdges()
       onClose()
-      return undefined
     },
   })
   return (

@@ -5,9 +5,6 @@ import {
   Alert,
   AlertActionLink,
   Button,
-  Card,
-  CardBody,
-  CardTitle,
   Flex,
   FormSelect,
   FormSelectOption,
@@ -19,6 +16,7 @@ import { CopyableText } from '../../../components/copyable-text.tsx'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { HelpLink } from '../../../components/page/help-link.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { api, trpc } from '../../../lib/api.ts'
 import { downloadText } from '../../../lib/download.ts'
 import { siteCertificateHelp } from '../../../lib/help.ts'
@@ -46,32 +44,29 @@ export function SiteCertificateCard() {
     isPlaceholderData,
   } = useQuery(trpc.certificate.status.queryOptions({ edge }, { placeholderData: keepPreviousData }))
   return (
-    <Card className="hf-form-card">
-      <CardTitle component="h2">{t`Site certificate`}</CardTitle>
-      <CardBody>
-        <Stack hasGutter>
-          <FailureAlert error={error} onRetry={() => void refetch()} />
-          {status && status.edges.length > 0 && (
-            <FormSelect
-              aria-label={t`Site`}
-              value={edge ?? ''}
-              onChange={(_event, id) => setEdge(id || undefined)}
-            >
-              <FormSelectOption value="" label={t`Core`} />
-              {status.edges.map(({ id, name }) => (
-                <FormSelectOption key={id} value={id} label={name} />
-              ))}
-            </FormSelect>
-          )}
-          {status && !isPlaceholderData && (
-            <>
-              <CertificateFacts status={status} />
-              <Actions edge={edge} status={status} />
-            </>
-          )}
-        </Stack>
-      </CardBody>
-    </Card>
+    <TitledCard title={t`Site certificate`} className="hf-form-card">
+      <Stack hasGutter>
+        <FailureAlert error={error} onRetry={() => void refetch()} />
+        {status && status.edges.length > 0 && (
+          <FormSelect
+            aria-label={t`Site`}
+            value={edge ?? ''}
+            onChange={(_event, id) => setEdge(id || undefined)}
+          >
+            <FormSelectOption value="" label={t`Core`} />
+            {status.edges.map(({ id, name }) => (
+              <FormSelectOption key={id} value={id} label={name} />
+            ))}
+          </FormSelect>
+        )}
+        {status && !isPlaceholderData && (
+          <>
+            <CertificateFacts status={status} />
+            <Actions edge={edge} status={status} />
+          </>
+        )}
+      </Stack>
+    </TitledCard>
   )
 }
 

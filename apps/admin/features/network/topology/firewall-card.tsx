@@ -3,14 +3,8 @@
 import type { Passage, PortName, TopologyView } from '@holdfast/api/contract/topology'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import {
-  Card,
-  CardBody,
-  CardTitle,
-  ClipboardCopy,
-  ClipboardCopyVariant,
-  Content,
-} from '@patternfly/react-core'
+import { ClipboardCopy, ClipboardCopyVariant, Content } from '@patternfly/react-core'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import css from './topology.module.css'
 
@@ -35,43 +29,38 @@ export function FirewallCard({ view: { passages, nftables, paths } }: { view: To
       ].join(', '),
   }
   return (
-    <Card isCompact>
-      <CardTitle component="h2">
-        <Trans>Required firewall rules</Trans>
-      </CardTitle>
-      <CardBody>
-        <DataTable
-          label={t`Required firewall rules`}
-          columns={[...columns, purpose]}
-          rows={passages}
-          rowKey={({ from, to, ports }) => [destinations(from), destinations(to), ports].join()}
-          empty={{ title: t`No rules needed`, body: t`The facility has only one node.` }}
-        />
-        {nftables.length > 0 && (
-          <div className={css.faults}>
-            <Content component="p">
-              <Trans>The same rules for the nftables “forward” chain:</Trans>
-            </Content>
-            <ClipboardCopy
-              key={nftables.join()}
-              variant={ClipboardCopyVariant.expansion}
-              isExpanded
-              isCode
-              isReadOnly
-              hoverTip={t`Copy`}
-              clickTip={t`Copied`}
-              textAriaLabel={t`nftables rules`}
-            >
-              {nftables.join('\n')}
-            </ClipboardCopy>
-          </div>
-        )}
-        {paths.some(({ port }) => port === 'raft') && (
-          <div className={css.faults}>
-            <Content component="p">{t`A shared address also needs VRRP (IP protocol 112) between the core nodes, and HTTPS from them to that address.`}</Content>
-          </div>
-        )}
-      </CardBody>
-    </Card>
+    <TitledCard title={t`Required firewall rules`} isCompact>
+      <DataTable
+        label={t`Required firewall rules`}
+        columns={[...columns, purpose]}
+        rows={passages}
+        rowKey={({ from, to, ports }) => [destinations(from), destinations(to), ports].join()}
+        empty={{ title: t`No rules needed`, body: t`The facility has only one node.` }}
+      />
+      {nftables.length > 0 && (
+        <div className={css.faults}>
+          <Content component="p">
+            <Trans>The same rules for the nftables “forward” chain:</Trans>
+          </Content>
+          <ClipboardCopy
+            key={nftables.join()}
+            variant={ClipboardCopyVariant.expansion}
+            isExpanded
+            isCode
+            isReadOnly
+            hoverTip={t`Copy`}
+            clickTip={t`Copied`}
+            textAriaLabel={t`nftables rules`}
+          >
+            {nftables.join('\n')}
+          </ClipboardCopy>
+        </div>
+      )}
+      {paths.some(({ port }) => port === 'raft') && (
+        <div className={css.faults}>
+          <Content component="p">{t`A shared address also needs VRRP (IP protocol 112) between the core nodes, and HTTPS from them to that address.`}</Content>
+        </div>
+      )}
+    </TitledCard>
   )
 }

@@ -9,9 +9,10 @@ import {
 } from '@holdfast/api/contract/topology'
 import { ph, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Card, CardBody, CardTitle, Content, List, ListItem } from '@patternfly/react-core'
+import { Button, Content, List, ListItem } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
@@ -48,52 +49,47 @@ export function PathsCard({ view }: { view: TopologyView }) {
     ...new Set(paths.filter(({ state }) => state === 'unknown').flatMap((path) => problemOf(path) || [])),
   ]
   return (
-    <Card isCompact>
-      <CardTitle component="h2">
-        <Trans>Network paths</Trans>
-      </CardTitle>
-      <CardBody>
-        <Content component="p">
-          <Trans>Every 10 minutes, each node tests the ports that it needs on the other nodes.</Trans>
-        </Content>
-        {may('topology.test') && (
-          <Button
-            variant="secondary"
-            className="hf-gap-below"
-            isLoading={test.isPending}
-            isDisabled={test.isPending}
-            onClick={() => test.mutate()}
-          >
-            <Trans>Test now</Trans>
-          </Button>
-        )}
-        <FailureAlert error={test.error} />
-        <DataTable
-          label={t`Network paths`}
-          columns={columns}
-          rows={nodes.filter(({ id }) => paths.some(({ from }) => from === id))}
-          rowKey={({ id }) => id}
-          empty={{ title: t`No network paths`, body: t`No node needs to connect to another.` }}
-        />
-        {faults.length + untested.length > 0 && (
-          <List className={css.faults}>
-            {faults.map(({ from, to, ports, ...fault }) => (
-              <ListItem key={[to, ports, fault.problem].join()}>
-                <Trans>
-                  <strong>
-                    {ph({ target: nameOf(to) })}, port {ph({ ports: ports.join(', ') })}
-                  </strong>{' '}
-                  from {ph({ sources: from.map(nameOf).join(', ') })}: {ph({ problem: problemOf(fault) })}
-                </Trans>
-              </ListItem>
-            ))}
-            {untested.map((problem) => (
-              <ListItem key={problem}>{t`Not tested: ${problem}`}</ListItem>
-            ))}
-          </List>
-        )}
-      </CardBody>
-    </Card>
+    <TitledCard title={t`Network paths`} isCompact>
+      <Content component="p">
+        <Trans>Every 10 minutes, each node tests the ports that it needs on the other nodes.</Trans>
+      </Content>
+      {may('topology.test') && (
+        <Button
+          variant="secondary"
+          className="hf-gap-below"
+          isLoading={test.isPending}
+          isDisabled={test.isPending}
+          onClick={() => test.mutate()}
+        >
+          <Trans>Test now</Trans>
+        </Button>
+      )}
+      <FailureAlert error={test.error} />
+      <DataTable
+        label={t`Network paths`}
+        columns={columns}
+        rows={nodes.filter(({ id }) => paths.some(({ from }) => from === id))}
+        rowKey={({ id }) => id}
+        empty={{ title: t`No network paths`, body: t`No node needs to connect to another.` }}
+      />
+      {faults.length + untested.length > 0 && (
+        <List className={css.faults}>
+          {faults.map(({ from, to, ports, ...fault }) => (
+            <ListItem key={[to, ports, fault.problem].join()}>
+              <Trans>
+                <strong>
+                  {ph({ target: nameOf(to) })}, port {ph({ ports: ports.join(', ') })}
+                </strong>{' '}
+                from {ph({ sources: from.map(nameOf).join(', ') })}: {ph({ problem: problemOf(fault) })}
+              </Trans>
+            </ListItem>
+          ))}
+          {untested.map((problem) => (
+            <ListItem key={problem}>{t`Not tested: ${problem}`}</ListItem>
+          ))}
+        </List>
+      )}
+    </TitledCard>
   )
 }
 

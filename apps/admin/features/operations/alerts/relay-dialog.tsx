@@ -47,7 +47,6 @@ export function RelayDialog({
     send: async ({ password, ...changed }) => {
       await withVersion((at) => api.alerts.setRelay.mutate({ version: at, relay: changed, password }))
       onClose()
-      return undefined
     },
   })
   return (

@@ -81,7 +81,6 @@ export function RuleDialog({ config, rule, onClose }: RuleDialogProps) {
         api.alerts.saveRule.mutate({ version, id: rule?.id, rule: { ...facts, target } }),
       )
       onClose()
-      return undefined
     },
   })
   return (

@@ -118,19 +118,15 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
     <Stack hasGutter>
       <FailureAlert error={create.error} />
       {failure !== null && !isRunning && (
-        <StackItem>
-          <Alert variant="danger" isInline title={t`The last backup failed`}>
-            <RenderedText text={failure.text ?? failure.message} /> (<RelativeTime at={failure.at} />)
-          </Alert>
-        </StackItem>
+        <Alert variant="danger" isInline title={t`The last backup failed`}>
+          <RenderedText text={failure.text ?? failure.message} /> (<RelativeTime at={failure.at} />)
+        </Alert>
       )}
       {running !== null && (
-        <StackItem>
-          <Progress
-            title={running.step === 'copying' ? t`Copying the database` : t`Compressing and encrypting`}
-            value={running.totalBytes === 0 ? 0 : (running.doneBytes / running.totalBytes) * 100}
-          />
-        </StackItem>
+        <Progress
+          title={running.step === 'copying' ? t`Copying the database` : t`Compressing and encrypting`}
+          value={running.totalBytes === 0 ? 0 : (running.doneBytes / running.totalBytes) * 100}
+        />
       )}
       {mayCreate && (
         <StackItem>
@@ -144,48 +140,42 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
           </BusyButton>
         </StackItem>
       )}
-      <StackItem>
-        <DataTable
-          label={t`Backups`}
-          columns={[
-            ...columns,
-            ...(may('backups.test')
-              ? [buttonColumn('test', t`Test`, setTested, Boolean(status.testing))]
-              : []),
-            ...(may('backups.download') ? [buttonColumn('download', t`Download`, download)] : []),
-          ]}
-          rows={list.data?.files}
-          rowKey={(row) => row.file}
-          actions={(row) => [
-            ...(may('backups.download') && row.files !== null && row.files.count > 0
-              ? [
-                  {
-                    title: t`Download without files`,
-                    onClick: () => download(row, '?files=no'),
-                  },
-                ]
-              : []),
-            ...(may('backups.remove') ? [{ title: t`Delete…`, onClick: () => setAsked(row) }] : []),
-          ]}
-          error={list.error}
-          onRetry={() => void list.refetch()}
-          initialSort={{ key: 'age', direction: 'desc' }}
-          empty={{ title: t`No backups yet`, body: t`This node’s backups are listed here.` }}
-        />
-      </StackItem>
+      <DataTable
+        label={t`Backups`}
+        columns={[
+          ...columns,
+          ...(may('backups.test') ? [buttonColumn('test', t`Test`, setTested, Boolean(status.testing))] : []),
+          ...(may('backups.download') ? [buttonColumn('download', t`Download`, download)] : []),
+        ]}
+        rows={list.data?.files}
+        rowKey={(row) => row.file}
+        actions={(row) => [
+          ...(may('backups.download') && row.files !== null && row.files.count > 0
+            ? [
+                {
+                  title: t`Download without files`,
+                  onClick: () => download(row, '?files=no'),
+                },
+              ]
+            : []),
+          ...(may('backups.remove') ? [{ title: t`Delete…`, onClick: () => setAsked(row) }] : []),
+        ]}
+        error={list.error}
+        onRetry={() => void list.refetch()}
+        initialSort={{ key: 'age', direction: 'desc' }}
+        empty={{ title: t`No backups yet`, body: t`This node’s backups are listed here.` }}
+      />
       {list.data !== undefined && list.data.files.length > 0 && (
-        <StackItem>
-          <ExpandableSection toggleText={t`Technical details`}>
-            <DataTable
-              label={t`Log indexes`}
-              columns={technicalColumns}
-              rows={list.data.files}
-              rowKey={(row) => row.file}
-              initialSort={{ key: 'index', direction: 'desc' }}
-              empty={{ title: t`No backups yet`, body: '' }}
-            />
-          </ExpandableSection>
-        </StackItem>
+        <ExpandableSection toggleText={t`Technical details`}>
+          <DataTable
+            label={t`Log indexes`}
+            columns={technicalColumns}
+            rows={list.data.files}
+            rowKey={(row) => row.file}
+            initialSort={{ key: 'index', direction: 'desc' }}
+            empty={{ title: t`No backups yet`, body: '' }}
+          />
+        </ExpandableSection>
       )}
       {tested !== null && <TestDialog backup={tested} onClose={() => setTested(null)} />}
       {doubted !== null && (

@@ -2,9 +2,10 @@
 
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, Card, CardBody, CardTitle, Skeleton, Stack, StackItem } from '@patternfly/react-core'
+import { Alert, Stack, StackItem } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
-import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
 import { useAllowed } from '../../../session/use-session.ts'
@@ -29,26 +30,14 @@ export function BackupsTab() {
   )
   const view = status.data
   if (view === undefined)
-    return status.error ? (
-      <FailureAlert error={status.error} onRetry={() => void status.refetch()} />
-    ) : (
-      <Skeleton height="20rem" screenreaderText={t`Loading the backup status`} />
-    )
+    return <QueryState query={status} loading={t`Loading the backup status`} height="20rem" />
   const hasKey = view.settings.recipient !== null
   const files = (
-    <StackItem>
-      <Card>
-        <CardTitle component="h2">
-          <Trans>Backups on this node</Trans>
-          <p className="hf-subtle hf-lead">{t`Stored in ${{ folder: view.folder }}.`}</p>
-        </CardTitle>
-        <CardBody>
-          <OutsideNote status={view} />
-          <TestStatus status={view} />
-          <BackupFiles status={view} mayCreate={hasKey && may('backups.create')} />
-        </CardBody>
-      </Card>
-    </StackItem>
+    <TitledCard title={t`Backups on this node`} description={t`Stored in ${{ folder: view.folder }}.`}>
+      <OutsideNote status={view} />
+      <TestStatus status={view} />
+      <BackupFiles status={view} mayCreate={hasKey && may('backups.create')} />
+    </TitledCard>
   )
   return (
     <Stack hasGutter>
@@ -58,45 +47,25 @@ export function BackupsTab() {
         </StackItem>
       )}
       {!hasKey && (
-        <StackItem>
-          <Alert variant="warning" isInline title={t`Backups are not set up`}>
-            <Trans>Backups are encrypted with a backup key, and the facility does not have one yet.</Trans>
-          </Alert>
-        </StackItem>
+        <Alert variant="warning" isInline title={t`Backups are not set up`}>
+          <Trans>Backups are encrypted with a backup key, and the facility does not have one yet.</Trans>
+        </Alert>
       )}
       {hasKey && files}
-      {hasKey && may('backupTarget.status') && (
-        <StackItem>
-          <TargetCard isPaused={view.isDrill} />
-        </StackItem>
-      )}
+      {hasKey && may('backupTarget.status') && <TargetCard isPaused={view.isDrill} />}
       {hasKey && (
-        <StackItem>
-          <Card className="hf-form-card">
-            <CardTitle component="h2">
-              <Trans>Schedule</Trans>
-            </CardTitle>
-            <CardBody>
-              <ScheduleForm
-                settings={view.settings}
-                nextAt={view.nextAt}
-                stickLabel={view.stickLabel}
-                isReadOnly={!may('backups.configure')}
-              />
-            </CardBody>
-          </Card>
-        </StackItem>
+        <TitledCard title={t`Schedule`} className="hf-form-card">
+          <ScheduleForm
+            settings={view.settings}
+            nextAt={view.nextAt}
+            stickLabel={view.stickLabel}
+            isReadOnly={!may('backups.configure')}
+          />
+        </TitledCard>
       )}
-      <StackItem>
-        <Card className="hf-form-card">
-          <CardTitle component="h2">
-            <Trans>Backup key</Trans>
-          </CardTitle>
-          <CardBody>
-            <RecoveryKeyCard settings={view.settings} mayChange={may('backups.setKey')} />
-          </CardBody>
-        </Card>
-      </StackItem>
+      <TitledCard title={t`Backup key`} className="hf-form-card">
+        <RecoveryKeyCard settings={view.settings} mayChange={may('backups.setKey')} />
+      </TitledCard>
       {!hasKey && files}
     </Stack>
   )

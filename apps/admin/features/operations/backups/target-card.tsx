@@ -5,20 +5,12 @@ import { joinTexts } from '@holdfast/api/contract/node-text'
 import { textOf } from '@holdfast/api/contract/text-fields'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import {
-  Alert,
-  AlertActionLink,
-  Button,
-  Card,
-  CardBody,
-  CardTitle,
-  Flex,
-  Stack,
-} from '@patternfly/react-core'
+import { Alert, AlertActionLink, Button, Flex, Stack } from '@patternfly/react-core'
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { formatDateTime } from '../../../lib/format.ts'
 import { RenderedText } from '../../../live/use-node-text.ts'
@@ -32,15 +24,10 @@ const refresh = () => queryClient.invalidateQueries(trpc.backupTarget.status.pat
 export function TargetCard({ isPaused }: { isPaused: boolean }) {
   const status = useQuery(trpc.backupTarget.status.queryOptions())
   return (
-    <Card className="hf-form-card">
-      <CardTitle component="h2">
-        <Trans>Backup target</Trans>
-      </CardTitle>
-      <CardBody>
-        <FailureAlert error={status.error} onRetry={() => void status.refetch()} />
-        {status.data !== undefined && <TargetDetails status={status.data} isPaused={isPaused} />}
-      </CardBody>
-    </Card>
+    <TitledCard title={t`Backup target`} className="hf-form-card">
+      <FailureAlert error={status.error} onRetry={() => void status.refetch()} />
+      {status.data !== undefined && <TargetDetails status={status.data} isPaused={isPaused} />}
+    </TitledCard>
   )
 }
 

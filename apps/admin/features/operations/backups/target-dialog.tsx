@@ -83,7 +83,6 @@ export function TargetDialog({ status, onSaved, onClose }: TargetDialogProps) {
       await onSaved()
       toasts.success(t`Backup target saved`)
       onClose()
-      return undefined
     },
   })
   const { kind, auth } = form.watch()

@@ -98,7 +98,6 @@ export function CardDialog({
     send: async (changed) => {
       await apply({ ...changed, mac: settings.mac })
       onClose()
-      return undefined
     },
   })
   const mode = form.watch('mode')

@@ -9,10 +9,10 @@ import {
 } from '@holdfast/api/contract/machine'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, Button, Gallery, Skeleton, Stack } from '@patternfly/react-core'
+import { Alert, Button, Gallery, Stack } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { useNow } from '../../../components/hooks/use-now.ts'
 import { api, trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
@@ -42,11 +42,7 @@ export function NetworkTab({ node }: { node: string }) {
   const [own, setOwn] = useState<OwnChange | null>(null)
   const view = network.data
   if (view === undefined)
-    return network.error ? (
-      <FailureAlert error={network.error} onRetry={() => void network.refetch()} />
-    ) : (
-      <Skeleton height="16rem" screenreaderText={t`Loading the network cards`} />
-    )
+    return <QueryState query={network} loading={t`Loading the network cards`} height="16rem" />
 
   const apply = async (from: NetworkView, settings: CardSettings) => {
     const cards = withCard(settingsOf(from), settings)

@@ -10,6 +10,7 @@ import { useState } from 'react'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { api, trpc } from '../../../lib/api.ts'
 import { RenderedText } from '../../../live/use-node-text.ts'
 import { RestartButton } from '../restart/restart-button.tsx'
@@ -32,25 +33,20 @@ export function PowerTab({ node }: { node: string }) {
           <RestartButton node={node} />
         </CardFooter>
       </Card>
-      <Card className="hf-form-card">
-        <CardTitle component="h2">
-          <Trans>Machine</Trans>
-        </CardTitle>
-        <CardBody>
-          <FailureAlert error={platform.error} onRetry={() => void platform.refetch()} />
-          {platform.data && <PlatformNotice platform={platform.data} subject="power" />}
-          {platform.data === 'appliance' && (
-            <Flex gap={{ default: 'gapSm' }}>
-              <Button variant="secondary" onClick={() => setAction('reboot')}>
-                <Trans>Reboot…</Trans>
-              </Button>
-              <Button variant="secondary" isDanger onClick={() => setAction('shutdown')}>
-                <Trans>Shut down…</Trans>
-              </Button>
-            </Flex>
-          )}
-        </CardBody>
-      </Card>
+      <TitledCard title={t`Machine`} className="hf-form-card">
+        <FailureAlert error={platform.error} onRetry={() => void platform.refetch()} />
+        {platform.data && <PlatformNotice platform={platform.data} subject="power" />}
+        {platform.data === 'appliance' && (
+          <Flex gap={{ default: 'gapSm' }}>
+            <Button variant="secondary" onClick={() => setAction('reboot')}>
+              <Trans>Reboot…</Trans>
+            </Button>
+            <Button variant="secondary" isDanger onClick={() => setAction('shutdown')}>
+              <Trans>Shut down…</Trans>
+            </Button>
+          </Flex>
+        )}
+      </TitledCard>
       {action !== null && <PowerDialog node={node} action={action} onClose={() => setAction(null)} />}
     </Stack>
   )

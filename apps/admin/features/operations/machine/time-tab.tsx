@@ -3,17 +3,17 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { type TimeServersView, timeServersChange, timeServersSchema } from '@holdfast/api/contract/machine'
 import { t } from '@lingui/core/macro'
-import { Trans } from '@lingui/react/macro'
-import { Card, CardBody, CardTitle, Skeleton, Stack } from '@patternfly/react-core'
+import { Stack } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import * as z from 'zod'
 import { Facts } from '../../../components/details/facts.tsx'
-import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { EditForm } from '../../../components/forms/schema-form.tsx'
 import { TextAreaField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { DirectOnly } from '../../../components/page/direct-only.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
@@ -51,31 +51,22 @@ function TimeServersCard({ node }: { node: string }) {
   const time = useQuery(trpc.machine.timeServers.queryOptions({ node }, polling(refetchMs)))
   const view = time.data
   if (view === undefined)
-    return time.error ? (
-      <FailureAlert error={time.error} onRetry={() => void time.refetch()} />
-    ) : (
-      <Skeleton height="16rem" screenreaderText={t`Loading the time servers`} />
-    )
+    return <QueryState query={time} loading={t`Loading the time servers`} height="16rem" />
   return (
-    <Card className="hf-form-card">
-      <CardTitle component="h2">
-        <Trans>Time synchronisation</Trans>
-      </CardTitle>
-      <CardBody>
-        <Stack hasGutter>
-          <Facts
-            label={t`Time synchronisation`}
-            facts={[
-              { term: t`System time`, value: formatDateTime(view.clock) },
-              { term: t`Status`, value: statusOf(view) },
-              { term: t`Current server`, value: view.current },
-            ]}
-          />
-          <PlatformNotice platform={view.platform} subject="time" />
-          {view.platform === 'appliance' && <ServersForm node={node} view={view} />}
-        </Stack>
-      </CardBody>
-    </Card>
+    <TitledCard title={t`Time synchronisation`} className="hf-form-card">
+      <Stack hasGutter>
+        <Facts
+          label={t`Time synchronisation`}
+          facts={[
+            { term: t`System time`, value: formatDateTime(view.clock) },
+            { term: t`Status`, value: statusOf(view) },
+            { term: t`Current server`, value: view.current },
+          ]}
+        />
+        <PlatformNotice platform={view.platform} subject="time" />
+        {view.platform === 'appliance' && <ServersForm node={node} view={view} />}
+      </Stack>
+    </TitledCard>
   )
 }
 

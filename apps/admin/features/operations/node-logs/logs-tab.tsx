@@ -9,7 +9,6 @@ import {
   FormSelect,
   FormSelectOption,
   SearchInput,
-  Skeleton,
   Stack,
   Switch,
 } from '@patternfly/react-core'
@@ -17,6 +16,7 @@ import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import { BusyButton } from '../../../components/busy-button.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { useSettled } from '../../../components/hooks/use-settled.ts'
 import { api } from '../../../lib/api.ts'
 import { downloadText } from '../../../lib/download.ts'
@@ -91,8 +91,7 @@ export function LogsTab({ node }: { node: string }) {
         {t`The log and the support bundle contain user names and network addresses, but no secrets or message text.`}
       </p>
       <FailureAlert error={download.error ?? bundle.error} />
-      <FailureAlert error={log.error} onRetry={() => void log.refetch()} />
-      {log.isPending && <Skeleton height="16rem" screenreaderText={t`Loading the log`} />}
+      <QueryState query={log} loading={t`Loading the log`} height="16rem" />
       {lines?.length === 0 && <p>{isFiltered ? t`No log lines match.` : t`The log is empty.`}</p>}
       {lines !== undefined && lines.length > 0 && <LogLines lines={lines} />}
       {lines?.length === shownLines.most && <p>{t`To see older lines, search or download the log.`}</p>}

@@ -3,10 +3,11 @@
 import type { NodeConfigView } from '@holdfast/api/contract/node-config'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Card, CardBody, CardTitle, Flex, FlexItem } from '@patternfly/react-core'
+import { Button, Flex, FlexItem } from '@patternfly/react-core'
 import { useState } from 'react'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { SecretDialog } from '../../../components/dialogs/secret-dialog.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
 import { api } from '../../../lib/api.ts'
 import { refreshNodeConfig } from '../../../live/nodes/change-setting.ts'
@@ -21,34 +22,29 @@ export function MetricsTokenCard({ node, config }: { node: string; config: NodeC
   const hasFile = config.settings.some(({ key, value }) => key === 'metricsTokenFile' && value !== null)
   const close = () => setAsking(null)
   return (
-    <Card isCompact>
-      <CardTitle component="h2">
-        <Trans>Metrics token</Trans>
-      </CardTitle>
-      <CardBody>
-        <Flex alignItems={{ default: 'alignItemsCenter' }} gap={{ default: 'gapSm' }}>
-          <FlexItem grow={{ default: 'grow' }}>
-            {createdAt === null ? (
-              <Trans>No token has been generated. Prometheus needs one to read /metrics on this node.</Trans>
-            ) : (
-              <Trans>
-                Generated <RelativeTime at={createdAt} />.
-              </Trans>
-            )}{' '}
-            {hasFile && <Trans>The node also accepts the token in metricsTokenFile.</Trans>}
-          </FlexItem>
-          {may('nodeConfig.createMetricsToken') && (
-            <Button variant="secondary" onClick={() => setAsking('create')}>
-              {createdAt === null ? t`Generate token…` : t`Replace token…`}
-            </Button>
-          )}
-          {createdAt !== null && may('nodeConfig.revokeMetricsToken') && (
-            <Button variant="link" onClick={() => setAsking('revoke')}>
-              <Trans>Revoke token…</Trans>
-            </Button>
-          )}
-        </Flex>
-      </CardBody>
+    <TitledCard title={t`Metrics token`} isCompact>
+      <Flex alignItems={{ default: 'alignItemsCenter' }} gap={{ default: 'gapSm' }}>
+        <FlexItem grow={{ default: 'grow' }}>
+          {createdAt === null ? (
+            <Trans>No token has been generated. Prometheus needs one to read /metrics on this node.</Trans>
+          ) : (
+            <Trans>
+              Generated <RelativeTime at={createdAt} />.
+            </Trans>
+          )}{' '}
+          {hasFile && <Trans>The node also accepts the token in metricsTokenFile.</Trans>}
+        </FlexItem>
+        {may('nodeConfig.createMetricsToken') && (
+          <Button variant="secondary" onClick={() => setAsking('create')}>
+            {createdAt === null ? t`Generate token…` : t`Replace token…`}
+          </Button>
+        )}
+        {createdAt !== null && may('nodeConfig.revokeMetricsToken') && (
+          <Button variant="link" onClick={() => setAsking('revoke')}>
+            <Trans>Revoke token…</Trans>
+          </Button>
+        )}
+      </Flex>
       {asking === 'create' && (
         <ConfirmDialog
           title={t`Generate a metrics token for ${node}?`}
@@ -84,6 +80,6 @@ export function MetricsTokenCard({ node, config }: { node: string; config: NodeC
           onClose={() => setToken(null)}
         />
       )}
-    </Card>
+    </TitledCard>
   )
 }

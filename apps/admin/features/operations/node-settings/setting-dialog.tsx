@@ -39,7 +39,6 @@ export function SettingDialog({ node, setting, onClose }: SettingDialogProps) {
     send: async ({ value }) => {
       await save(value)
       onClose()
-      return undefined
     },
   })
   const byDefault = valueText(setting.label, setting.default)

@@ -2,10 +2,10 @@
 
 import { jobState, type NodeJob } from '@holdfast/api/contract/jobs'
 import { plural, t } from '@lingui/core/macro'
-import { Button, Flex, Skeleton } from '@patternfly/react-core'
+import { Button, Flex } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { HelpLink } from '../../../components/page/help-link.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
@@ -22,8 +22,8 @@ const refreshMs = 15_000
 export function NodeJobs({ node }: { node: string }) {
   const query = useQuery(trpc.nodeJobs.list.queryOptions({ node }, polling(refreshMs)))
   const [isExpanded, setExpanded] = useState(false)
-  if (query.isError) return <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
-  if (query.data === undefined) return <Skeleton screenreaderText={t`Loading the jobs`} />
+  if (query.data === undefined || query.isError)
+    return <QueryState query={query} loading={t`Loading the jobs`} />
   const failing = query.data.filter(({ error }) => error !== null)
   const count = failing.length
   const shown = isExpanded ? query.data : failing

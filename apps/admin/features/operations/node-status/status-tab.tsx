@@ -1,10 +1,11 @@
 'use client'
 
 import { t } from '@lingui/core/macro'
-import { Card, CardBody, CardTitle, Grid, GridItem, Skeleton } from '@patternfly/react-core'
+import { Grid, GridItem, Skeleton } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
 import { NodeCharts } from './node-charts.tsx'
@@ -48,10 +49,9 @@ export function StatusTab({ node }: { node: string }) {
 function FactCard({ title, md = 6, children }: { title: string; md?: 6 | 12; children: ReactNode }) {
   return (
     <GridItem md={md}>
-      <Card isCompact isFullHeight>
-        <CardTitle component="h2">{title}</CardTitle>
-        <CardBody>{children}</CardBody>
-      </Card>
+      <TitledCard title={title} isCompact isFullHeight>
+        {children}
+      </TitledCard>
     </GridItem>
   )
 }

@@ -2,10 +2,11 @@
 
 import type { AlarmHealthView, OverdueAlarm } from '@holdfast/api/contract/alarm-health'
 import { t } from '@lingui/core/macro'
-import { Button, Card, CardBody, CardTitle } from '@patternfly/react-core'
+import { Button } from '@patternfly/react-core'
 import { type ReactNode, useState } from 'react'
 import { Link } from '../../../components/link.tsx'
 import { HelpLink } from '../../../components/page/help-link.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
 import { formatNumber } from '../../../lib/format.ts'
 import { pagerHelp } from '../../../lib/help.ts'
@@ -76,23 +77,20 @@ export function OverdueAlarms({ overdue }: Pick<AlarmHealthView, 'overdue'>) {
 export function UnreachablePeople({ unreachable }: Pick<AlarmHealthView, 'unreachable'>) {
   if (unreachable.total === 0) return null
   return (
-    <Card isCompact>
-      <CardTitle component="h2">{t`People who cannot be rung`}</CardTitle>
-      <CardBody>
-        <p className="hf-subtle">
-          {t`Ringing needs a connected pager, or an open chat that can play sound.`}{' '}
-          <HelpLink section={pagerHelp}>{t`Set up a pager`}</HelpLink>
-        </p>
-        <Rows label={t`People who cannot be rung`} total={unreachable.total}>
-          {unreachable.rows.map(({ id, displayName, hasPager }) => (
-            <li key={id}>
-              <span>{displayName}</span>
-              <span className="hf-subtle">{hasPager ? t`Pager unreachable` : t`No approved pager`}</span>
-              <Link href={paths.people(id)}>{t`Check devices`}</Link>
-            </li>
-          ))}
-        </Rows>
-      </CardBody>
-    </Card>
+    <TitledCard title={t`People who cannot be rung`} isCompact>
+      <p className="hf-subtle">
+        {t`Ringing needs a connected pager, or an open chat that can play sound.`}{' '}
+        <HelpLink section={pagerHelp}>{t`Set up a pager`}</HelpLink>
+      </p>
+      <Rows label={t`People who cannot be rung`} total={unreachable.total}>
+        {unreachable.rows.map(({ id, displayName, hasPager }) => (
+          <li key={id}>
+            <span>{displayName}</span>
+            <span className="hf-subtle">{hasPager ? t`Pager unreachable` : t`No approved pager`}</span>
+            <Link href={paths.people(id)}>{t`Check devices`}</Link>
+          </li>
+        ))}
+      </Rows>
+    </TitledCard>
   )
 }

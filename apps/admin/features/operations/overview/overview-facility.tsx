@@ -2,10 +2,9 @@
 
 import type { StatusView } from '@holdfast/api/contract/overview'
 import { t } from '@lingui/core/macro'
-import { Trans } from '@lingui/react/macro'
-import { Card, CardBody, CardTitle } from '@patternfly/react-core'
 import { CopyableText } from '../../../components/copyable-text.tsx'
 import { Facts } from '../../../components/details/facts.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { formatBytes, formatNumber } from '../../../lib/format.ts'
 
 /** The size of the facility, and how clients reach and verify it. */
@@ -40,13 +39,8 @@ export function OverviewFacility({ status, peopleOnline }: { status: StatusView;
     },
   ]
   return (
-    <Card isCompact>
-      <CardTitle component="h2">
-        <Trans>Facility</Trans>
-      </CardTitle>
-      <CardBody>
-        <Facts label={t`Facility`} facts={facts} />
-      </CardBody>
-    </Card>
+    <TitledCard title={t`Facility`} isCompact>
+      <Facts label={t`Facility`} facts={facts} />
+    </TitledCard>
   )
 }

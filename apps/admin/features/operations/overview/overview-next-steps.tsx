@@ -3,10 +3,11 @@
 import type { StatusView } from '@holdfast/api/contract/overview'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Card, CardBody, CardTitle, List, ListItem } from '@patternfly/react-core'
+import { Button, List, ListItem } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { Link } from '../../../components/link.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { urlOf } from '../../../lib/navigation/url-of.ts'
 import { browserItems } from '../../../lib/storage/items.ts'
@@ -50,38 +51,33 @@ export function OverviewNextSteps({ status }: { status: StatusView }) {
   })
   if (steps.length === 0) return null
   return (
-    <Card isCompact>
-      <CardTitle component="h2">
-        <Trans>Next steps</Trans>
-      </CardTitle>
-      <CardBody>
-        <List isPlain isBordered>
-          {steps.map(({ title, text, path, markAs }) => (
-            <ListItem key={title}>
-              <Link href={path}>{title}</Link>
-              <div className="hf-subtle">
-                {text}{' '}
-                {markAs === 'dns' && host !== null && (
-                  <>
-                    <a href={urlOf(host)} target="_blank" rel="noreferrer">{t`Test ${host}`}</a>
-                    {' · '}
-                  </>
-                )}
-                {markAs !== undefined && (
-                  <Button
-                    variant="link"
-                    isInline
-                    aria-label={t`Mark as done: ${title}`}
-                    onClick={() => mark(markAs)}
-                  >
-                    <Trans>Mark as done</Trans>
-                  </Button>
-                )}
-              </div>
-            </ListItem>
-          ))}
-        </List>
-      </CardBody>
-    </Card>
+    <TitledCard title={t`Next steps`} isCompact>
+      <List isPlain isBordered>
+        {steps.map(({ title, text, path, markAs }) => (
+          <ListItem key={title}>
+            <Link href={path}>{title}</Link>
+            <div className="hf-subtle">
+              {text}{' '}
+              {markAs === 'dns' && host !== null && (
+                <>
+                  <a href={urlOf(host)} target="_blank" rel="noreferrer">{t`Test ${host}`}</a>
+                  {' · '}
+                </>
+              )}
+              {markAs !== undefined && (
+                <Button
+                  variant="link"
+                  isInline
+                  aria-label={t`Mark as done: ${title}`}
+                  onClick={() => mark(markAs)}
+                >
+                  <Trans>Mark as done</Trans>
+                </Button>
+              )}
+            </div>
+          </ListItem>
+        ))}
+      </List>
+    </TitledCard>
   )
 }

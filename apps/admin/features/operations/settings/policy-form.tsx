@@ -2,10 +2,10 @@
 
 import { type FacilitySettings, settingsUpdate } from '@holdfast/api/contract/settings'
 import { t } from '@lingui/core/macro'
-import { Alert, Skeleton } from '@patternfly/react-core'
+import { Alert } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import type { ComponentType } from 'react'
-import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { EditForm } from '../../../components/forms/schema-form.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../../components/notice/toasts.tsx'
@@ -30,11 +30,7 @@ interface PolicyFormProps {
 export function PolicyForm(props: PolicyFormProps) {
   const settings = useQuery(trpc.settings.get.queryOptions())
   if (settings.data !== undefined) return <LoadedForm {...props} settings={settings.data} />
-  return settings.error ? (
-    <FailureAlert error={settings.error} onRetry={() => void settings.refetch()} />
-  ) : (
-    <Skeleton height="20rem" screenreaderText={t`Loading`} />
-  )
+  return <QueryState query={settings} loading={t`Loading`} height="20rem" />
 }
 
 function LoadedForm({ section, Fields, settings }: PolicyFormProps & { settings: FacilitySettings }) {

@@ -52,28 +52,24 @@ export function SetupBackupStep({ draft, onDraft }: StepProps) {
   }
   return (
     <Stack hasGutter>
-      <StackItem>
-        <FormGroup label={t`Backup`} fieldId="backup-file">
-          <FileUpload
-            id="backup-file"
-            filename={file?.name ?? ''}
-            filenamePlaceholder="FACILITY-NODE-TIME.hfbackup"
-            browseButtonText={t`Choose…`}
-            hideDefaultPreview
-            isDisabled={upload.isPending}
-            isClearButtonDisabled={file === null || upload.isPending}
-            onFileInputChange={(_event, chosen) => choose(chosen)}
-            onClearClick={() => choose(null)}
-          />
-        </FormGroup>
-      </StackItem>
+      <FormGroup label={t`Backup`} fieldId="backup-file">
+        <FileUpload
+          id="backup-file"
+          filename={file?.name ?? ''}
+          filenamePlaceholder="FACILITY-NODE-TIME.hfbackup"
+          browseButtonText={t`Choose…`}
+          hideDefaultPreview
+          isDisabled={upload.isPending}
+          isClearButtonDisabled={file === null || upload.isPending}
+          onFileInputChange={(_event, chosen) => choose(chosen)}
+          onClearClick={() => choose(null)}
+        />
+      </FormGroup>
       <StackItem>
         <StickBackups code={code} isDisabled={upload.isPending} onTaken={() => look.mutate()} />
       </StackItem>
       {upload.isPending && file !== null && (
-        <StackItem>
-          <Progress value={Math.floor((sent / file.size) * 100)} title={t`Uploading`} />
-        </StackItem>
+        <Progress value={Math.floor((sent / file.size) * 100)} title={t`Uploading`} />
       )}
       <FailureAlert error={upload.error ?? look.error} />
       {backup != null && (
@@ -117,49 +113,42 @@ function RestoreIt({ code, backup, onBegun }: RestoreItProps) {
   const { key, allowUnsigned, drill } = form.watch()
   return (
     <>
-      <StackItem>
-        <Facts
-          label={t`Backup details`}
-          facts={[
-            { term: t`Facility`, value: backup.facility },
-            { term: t`Created by`, value: `${backup.nodeName}, Holdfast ${backup.version}` },
-            { term: t`Created`, value: formatDateTime(backup.createdAt) },
-            { term: t`Size`, value: formatBytes(backup.bytes) },
-            { term: t`Attachments`, value: translateText(contentText(backup.files, formatBytes)) },
-            { term: t`Log entries`, value: formatNumber(backup.index) },
-          ]}
-        />
-      </StackItem>
-      <StackItem>
-        <SchemaForm
-          form={form}
-          submit={t`Restore`}
-          isReady={key.trim() !== '' && (backup.signed || allowUnsigned)}
-        >
-          <BackupKeyField field={form.field('key')} />
-          <CheckboxField
-            field={form.field('drill')}
-            label={t`This is a drill: the live node keeps running`}
-          />
-          {drill ? (
-            <Alert variant="info" isInline title={t`This node will not affect the live facility`}>
-              {t`Backup copies, alert mail, outgoing webhooks, audit forwarding and discovery are paused.`}
-            </Alert>
-          ) : (
-            <Alert
-              variant="warning"
-              isInline
-              title={t`All changes after ${{ time: formatDateTime(backup.createdAt) }} will be lost`}
-            >
-              <Trans>
-                The machine that this node replaces must never be started again. All users will have to sign
-                in again.
-              </Trans>
-            </Alert>
-          )}
-          {!backup.signed && <UnsignedBackupField field={form.field('allowUnsigned')} />}
-        </SchemaForm>
-      </StackItem>
+      <Facts
+        label={t`Backup details`}
+        facts={[
+          { term: t`Facility`, value: backup.facility },
+          { term: t`Created by`, value: `${backup.nodeName}, Holdfast ${backup.version}` },
+          { term: t`Created`, value: formatDateTime(backup.createdAt) },
+          { term: t`Size`, value: formatBytes(backup.bytes) },
+          { term: t`Attachments`, value: translateText(contentText(backup.files, formatBytes)) },
+          { term: t`Log entries`, value: formatNumber(backup.index) },
+        ]}
+      />
+      <SchemaForm
+        form={form}
+        submit={t`Restore`}
+        isReady={key.trim() !== '' && (backup.signed || allowUnsigned)}
+      >
+        <BackupKeyField field={form.field('key')} />
+        <CheckboxField field={form.field('drill')} label={t`This is a drill: the live node keeps running`} />
+        {drill ? (
+          <Alert variant="info" isInline title={t`This node will not affect the live facility`}>
+            {t`Backup copies, alert mail, outgoing webhooks, audit forwarding and discovery are paused.`}
+          </Alert>
+        ) : (
+          <Alert
+            variant="warning"
+            isInline
+            title={t`All changes after ${{ time: formatDateTime(backup.createdAt) }} will be lost`}
+          >
+            <Trans>
+              The machine that this node replaces must never be started again. All users will have to sign in
+              again.
+            </Trans>
+          </Alert>
+        )}
+        {!backup.signed && <UnsignedBackupField field={form.field('allowUnsigned')} />}
+      </SchemaForm>
     </>
   )
 }

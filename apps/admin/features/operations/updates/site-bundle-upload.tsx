@@ -3,7 +3,7 @@
 import { checkBundle } from '@holdfast/api/client/check-bundle'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { FileUpload, Flex, FlexItem, Progress, Stack, StackItem } from '@patternfly/react-core'
+import { FileUpload, Flex, FlexItem, Progress, Stack } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import { BusyButton } from '../../../components/busy-button.tsx'
@@ -54,12 +54,10 @@ export function SiteBundleUpload() {
         </BusyButton>
       </Flex>
       {upload.isPending && file && (
-        <StackItem>
-          <Progress
-            value={Math.round((sentBytes / file.size) * 100)}
-            title={sentBytes < file.size ? t`Uploading` : t`Verifying the signature`}
-          />
-        </StackItem>
+        <Progress
+          value={Math.round((sentBytes / file.size) * 100)}
+          title={sentBytes < file.size ? t`Uploading` : t`Verifying the signature`}
+        />
       )}
       <FailureAlert error={upload.error} />
     </Stack>

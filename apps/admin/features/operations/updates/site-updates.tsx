@@ -3,11 +3,12 @@
 import { cancellableStates, type SiteView } from '@holdfast/api/contract/site-updates'
 import { sizeText } from '@holdfast/api/contract/size-text'
 import { t } from '@lingui/core/macro'
-import { Button, Card, CardBody, CardTitle, Flex, Stack, StackItem } from '@patternfly/react-core'
+import { Button, Flex, Stack, StackItem } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
@@ -56,48 +57,43 @@ export function SiteUpdates() {
   ]
   return (
     <StackItem>
-      <Card>
-        <CardTitle component="h2">
-          {t`Edge nodes and relays`}
-          <p className="hf-subtle hf-lead">
-            {bundle === null
-              ? t`The core keeps the bundle that it installs for the sites. You can also upload one here.`
-              : t`The core stores Holdfast ${{ version: bundle.version }} (${{ size: sizeText(bundle.bytes) }}) for the sites. Send it first, and install it when a restart suits the site.`}
-          </p>
-        </CardTitle>
-        <CardBody>
-          <Stack hasGutter>
-            {mayUpdate && (
-              <>
-                <StackItem>
-                  <SiteBundleUpload />
-                </StackItem>
-                <Flex gap={{ default: 'gapSm' }}>
-                  <Button isDisabled={!sites.some(canSend)} onClick={ask('send', sites.filter(canSend))}>
-                    {t`Send to all sites…`}
-                  </Button>
-                  <Button
-                    isDisabled={!sites.some(canInstall)}
-                    onClick={ask('install', sites.filter(canInstall))}
-                  >
-                    {t`Install at all ready sites…`}
-                  </Button>
-                </Flex>
-              </>
-            )}
-            <StackItem>
-              <DataTable
-                label={t`Edge nodes and relays`}
-                columns={columns}
-                rows={sites}
-                rowKey={(site) => site.id}
-                empty={{ title: '', body: '' }}
-                {...(mayUpdate && { actions })}
-              />
-            </StackItem>
-          </Stack>
-        </CardBody>
-      </Card>
+      <TitledCard
+        title={t`Edge nodes and relays`}
+        description={
+          bundle === null
+            ? t`The core keeps the bundle that it installs for the sites. You can also upload one here.`
+            : t`The core stores Holdfast ${{ version: bundle.version }} (${{ size: sizeText(bundle.bytes) }}) for the sites. Send it first, and install it when a restart suits the site.`
+        }
+      >
+        <Stack hasGutter>
+          {mayUpdate && (
+            <>
+              <StackItem>
+                <SiteBundleUpload />
+              </StackItem>
+              <Flex gap={{ default: 'gapSm' }}>
+                <Button isDisabled={!sites.some(canSend)} onClick={ask('send', sites.filter(canSend))}>
+                  {t`Send to all sites…`}
+                </Button>
+                <Button
+                  isDisabled={!sites.some(canInstall)}
+                  onClick={ask('install', sites.filter(canInstall))}
+                >
+                  {t`Install at all ready sites…`}
+                </Button>
+              </Flex>
+            </>
+          )}
+          <DataTable
+            label={t`Edge nodes and relays`}
+            columns={columns}
+            rows={sites}
+            rowKey={(site) => site.id}
+            empty={{ title: '', body: '' }}
+            {...(mayUpdate && { actions })}
+          />
+        </Stack>
+      </TitledCard>
       {question && <StepDialog {...question} bundle={bundle?.id ?? ''} onClose={() => setQuestion(null)} />}
     </StackItem>
   )

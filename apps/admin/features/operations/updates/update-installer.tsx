@@ -73,12 +73,10 @@ export function UpdateInstaller({ isRequested, nodes }: { isRequested: boolean; 
         />
       </StackItem>
       {upload.isPending && file && (
-        <StackItem>
-          <Progress
-            value={Math.round((sent / file.size) * 100)}
-            title={sent < file.size ? t`Uploading` : t`Verifying the signature`}
-          />
-        </StackItem>
+        <Progress
+          value={Math.round((sent / file.size) * 100)}
+          title={sent < file.size ? t`Uploading` : t`Verifying the signature`}
+        />
       )}
       {upload.error && failureOf(upload.error).code === 'bad-request' ? (
         <Alert variant="danger" isInline role="alert" title={t`The bundle was rejected`}>

@@ -30,23 +30,21 @@ export function UpdateRollout({ rollout, mayStop }: { rollout: RolloutView; mayS
       <StackItem aria-live="polite">
         <Outcome rollout={rollout} />
       </StackItem>
-      <StackItem>
-        <ProgressStepper isVertical aria-label={t`Progress of the update to ${version}`}>
-          {nodes.map((node) => (
-            <ProgressStep
-              key={node.nodeId}
-              id={`rollout-${node.nodeId}`}
-              titleId={`rollout-${node.nodeId}-title`}
-              variant={looks[node.state].variant}
-              isCurrent={node.state === 'asked'}
-              description={node.reason ?? looks[node.state].text}
-              aria-label={`${node.name}: ${looks[node.state].text}`}
-            >
-              {node.name}
-            </ProgressStep>
-          ))}
-        </ProgressStepper>
-      </StackItem>
+      <ProgressStepper isVertical aria-label={t`Progress of the update to ${version}`}>
+        {nodes.map((node) => (
+          <ProgressStep
+            key={node.nodeId}
+            id={`rollout-${node.nodeId}`}
+            titleId={`rollout-${node.nodeId}-title`}
+            variant={looks[node.state].variant}
+            isCurrent={node.state === 'asked'}
+            description={node.reason ?? looks[node.state].text}
+            aria-label={`${node.name}: ${looks[node.state].text}`}
+          >
+            {node.name}
+          </ProgressStep>
+        ))}
+      </ProgressStepper>
       <FailureAlert error={stop.error} />
       {isUnderWay && mayStop && (
         <StackItem>
@@ -61,14 +59,11 @@ export function UpdateRollout({ rollout, mayStop }: { rollout: RolloutView; mayS
         </StackItem>
       )}
       {state === 'stopped' && reason !== null && (
-        <StackItem>
-          <Alert variant="info" isInline isPlain title={t`Nodes on the old and new versions work together.`}>
-            <Trans>
-              Fix the cause, then upload the bundle again. Nodes that already have the new version are
-              skipped.
-            </Trans>
-          </Alert>
-        </StackItem>
+        <Alert variant="info" isInline isPlain title={t`Nodes on the old and new versions work together.`}>
+          <Trans>
+            Fix the cause, then upload the bundle again. Nodes that already have the new version are skipped.
+          </Trans>
+        </Alert>
       )}
     </Stack>
   )

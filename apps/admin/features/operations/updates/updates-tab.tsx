@@ -3,10 +3,11 @@
 import type { UpdateEventView, UpdateStatusView } from '@holdfast/api/contract/updates'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, Card, CardBody, CardTitle, Skeleton, Stack, StackItem } from '@patternfly/react-core'
+import { Alert, Card, CardBody, CardTitle, Stack } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
-import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { HelpLink } from '../../../components/page/help-link.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { trpc } from '../../../lib/api.ts'
@@ -63,77 +64,57 @@ export function UpdatesTab() {
   const may = useAllowed()
   const status = useQuery(trpc.updates.status.queryOptions(undefined, polling(refreshMs)))
   if (status.data === undefined)
-    return status.error ? (
-      <FailureAlert error={status.error} onRetry={() => void status.refetch()} />
-    ) : (
-      <Skeleton height="20rem" screenreaderText={t`Loading the update status`} />
-    )
+    return <QueryState query={status} loading={t`Loading the update status`} height="20rem" />
   const { version, kind, slot, canInstall, requested, nodes, rollout, history } = status.data
   const isUnderWay = rollout?.state === 'running' || rollout?.state === 'stopping'
   return (
     <Stack hasGutter>
-      <StackItem>
-        <Card className="hf-form-card">
-          <CardTitle component="h2">
-            Holdfast {version}
-            {slot && (
-              <p className="hf-subtle hf-lead">
-                <Trans>Running from slot {slot}.</Trans>
-              </p>
-            )}
-          </CardTitle>
-          <CardBody>
-            {!isUnderWay && <UpdateSteps status={status.data} isOffline={status.isError} />}
-            {isUnderWay ? (
-              <UpdateRollout rollout={rollout} mayStop={may('updates.stopRollout')} />
-            ) : !canInstall ? (
-              <Alert variant="info" isInline title={byOthers[kind].title}>
-                {byOthers[kind].body} <HelpLink section={byOthers[kind].help}>{t`Update steps`}</HelpLink>
-              </Alert>
-            ) : may('updates.install') ? (
-              <UpdateInstaller isRequested={requested} nodes={nodes} />
-            ) : (
-              <Alert
-                variant="info"
-                isInline
-                title={t`Only an owner, operator or installer can install updates.`}
-              />
-            )}
-          </CardBody>
-        </Card>
-      </StackItem>
+      <Card className="hf-form-card">
+        <CardTitle component="h2">
+          Holdfast {version}
+          {slot && (
+            <p className="hf-subtle hf-lead">
+              <Trans>Running from slot {slot}.</Trans>
+            </p>
+          )}
+        </CardTitle>
+        <CardBody>
+          {!isUnderWay && <UpdateSteps status={status.data} isOffline={status.isError} />}
+          {isUnderWay ? (
+            <UpdateRollout rollout={rollout} mayStop={may('updates.stopRollout')} />
+          ) : !canInstall ? (
+            <Alert variant="info" isInline title={byOthers[kind].title}>
+              {byOthers[kind].body} <HelpLink section={byOthers[kind].help}>{t`Update steps`}</HelpLink>
+            </Alert>
+          ) : may('updates.install') ? (
+            <UpdateInstaller isRequested={requested} nodes={nodes} />
+          ) : (
+            <Alert
+              variant="info"
+              isInline
+              title={t`Only an owner, operator or installer can install updates.`}
+            />
+          )}
+        </CardBody>
+      </Card>
       {rollout !== null && !isUnderWay && (
-        <StackItem>
-          <Card className="hf-form-card">
-            <CardTitle component="h2">
-              <Trans>Last cluster update</Trans>
-            </CardTitle>
-            <CardBody>
-              <UpdateRollout rollout={rollout} mayStop={false} />
-            </CardBody>
-          </Card>
-        </StackItem>
+        <TitledCard title={t`Last cluster update`} className="hf-form-card">
+          <UpdateRollout rollout={rollout} mayStop={false} />
+        </TitledCard>
       )}
       <SiteUpdates />
-      <StackItem>
-        <Card>
-          <CardTitle component="h2">
-            <Trans>Update history</Trans>
-          </CardTitle>
-          <CardBody>
-            <DataTable
-              label={t`Updates`}
-              columns={columns}
-              rows={history}
-              rowKey={(row) => String(row.at)}
-              empty={{
-                title: t`No updates yet`,
-                body: t`Updates installed on this machine are listed here.`,
-              }}
-            />
-          </CardBody>
-        </Card>
-      </StackItem>
+      <TitledCard title={t`Update history`}>
+        <DataTable
+          label={t`Updates`}
+          columns={columns}
+          rows={history}
+          rowKey={(row) => String(row.at)}
+          empty={{
+            title: t`No updates yet`,
+            body: t`Updates installed on this machine are listed here.`,
+          }}
+        />
+      </TitledCard>
     </Stack>
   )
 }

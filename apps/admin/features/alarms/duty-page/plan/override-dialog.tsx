@@ -89,7 +89,6 @@ export function OverrideDialog({
       await api.duty.addOverride.mutate({ role: role.id, ...overrideOf(values) })
       await reloadDuty()
       onClose()
-      return undefined
     },
   })
   const typed = schema.safeParse(form.watch()).data

@@ -36,7 +36,6 @@ export function CreateDialog({ onClose }: { onClose: () => void }) {
       await reloadDuty()
       onClose()
       changeQuery(paths.duty(id))
-      return undefined
     },
   })
   return (
@@ -69,7 +68,6 @@ export function EditDialog({ calendar: { role }, onClose }: { calendar: DutyCale
       const change = { ...(name !== role.name && { name }), ...(timeZone !== role.timeZone && { timeZone }) }
       await api.duty.update.mutate({ role: role.id, ...change }).finally(reloadDuty)
       onClose()
-      return undefined
     },
   })
   const timeZone = form.watch('timeZone')

@@ -92,7 +92,6 @@ export function RuleDialog({ program: { channels }, view, target, onClose }: Rul
         )
       await saveRules(view, changeOf(view, index, checked, example))
       onClose()
-      return undefined
     },
   })
   const current = form.watch()

@@ -2,10 +2,9 @@
 
 import { limits } from '@holdfast/api/contract/limits'
 import { t } from '@lingui/core/macro'
-import { Skeleton } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { Checklist } from '../../../../components/checklist.tsx'
-import { FailureAlert } from '../../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../../components/failures/query-state.tsx'
 import { CustomField, type FieldProps } from '../../../../components/forms/custom-field.tsx'
 import { trpc } from '../../../../lib/api.ts'
 
@@ -26,8 +25,8 @@ function ChannelPicker({
   onChange: (picked: string[]) => void
 }) {
   const query = useQuery(trpc.channels.listAll.queryOptions({ archived: false, limit: limits.listRows }))
-  if (query.error !== null) return <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
-  if (query.data === undefined) return <Skeleton screenreaderText={t`Loading the channels`} />
+  if (query.data === undefined || query.isError)
+    return <QueryState query={query} loading={t`Loading the channels`} />
   const items = query.data.rows.map(({ id, title }) => ({ id, name: title }))
   return <Checklist of={t`channels`} items={items} picked={picked} onChange={onChange} />
 }

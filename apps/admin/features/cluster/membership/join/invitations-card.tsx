@@ -3,11 +3,11 @@
 import type { InvitationView } from '@holdfast/api/contract/cluster'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Card, CardBody, CardTitle } from '@patternfly/react-core'
 import { useState } from 'react'
 import { ConfirmDialog } from '../../../../components/dialogs/confirm-dialog.tsx'
 import { useNow } from '../../../../components/hooks/use-now.ts'
 import { useToasts } from '../../../../components/notice/toasts.tsx'
+import { TitledCard } from '../../../../components/page/titled-card.tsx'
 import { RelativeTime } from '../../../../components/relative-time.tsx'
 import { StatusLabel } from '../../../../components/status-label.tsx'
 import { type Column, DataTable } from '../../../../components/tables/data-table.tsx'
@@ -56,27 +56,22 @@ export function InvitationsCard({ invitations }: { invitations: InvitationView[]
   const now = useNow()
   const [revoking, setRevoking] = useState<InvitationView | null>(null)
   return (
-    <Card isCompact>
-      <CardTitle component="h2">
-        <Trans>Invitations</Trans>
-      </CardTitle>
-      <CardBody>
-        <DataTable
-          label={t`Invitations`}
-          columns={columns}
-          rows={invitations}
-          rowKey={(row) => row.id}
-          {...(may('cluster.revokeInvitation')
-            ? {
-                actions: (row: InvitationView) =>
-                  row.usedAt === null && row.expiresAt > now
-                    ? [{ title: t`Revoke…`, onClick: () => setRevoking(row) }]
-                    : [],
-              }
-            : {})}
-          empty={{ title: t`No invitations`, body: t`Join codes for new nodes are listed here.` }}
-        />
-      </CardBody>
+    <TitledCard title={t`Invitations`} isCompact>
+      <DataTable
+        label={t`Invitations`}
+        columns={columns}
+        rows={invitations}
+        rowKey={(row) => row.id}
+        {...(may('cluster.revokeInvitation')
+          ? {
+              actions: (row: InvitationView) =>
+                row.usedAt === null && row.expiresAt > now
+                  ? [{ title: t`Revoke…`, onClick: () => setRevoking(row) }]
+                  : [],
+            }
+          : {})}
+        empty={{ title: t`No invitations`, body: t`Join codes for new nodes are listed here.` }}
+      />
       {revoking !== null && (
         <ConfirmDialog
           isDanger
@@ -94,6 +89,6 @@ export function InvitationsCard({ invitations }: { invitations: InvitationView[]
           </Trans>
         </ConfirmDialog>
       )}
-    </Card>
+    </TitledCard>
   )
 }

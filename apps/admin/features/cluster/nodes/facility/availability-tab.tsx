@@ -2,9 +2,10 @@
 
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Card, CardBody, CardTitle, Content } from '@patternfly/react-core'
+import { Button, Content } from '@patternfly/react-core'
 import { Facts } from '../../../../components/details/facts.tsx'
 import { HelpLink } from '../../../../components/page/help-link.tsx'
+import { TitledCard } from '../../../../components/page/titled-card.tsx'
 import { formatNumber } from '../../../../lib/format.ts'
 import { useAllowed } from '../../../../session/use-session.ts'
 import { PaceStages, PaceText } from '../../../operations/node-status/pace-text.tsx'
@@ -25,29 +26,26 @@ export function AvailabilityTab({ cluster, onTask }: TaskProps) {
   return (
     <>
       <SharedAddressCard />
-      <Card isCompact>
-        <CardTitle component="h2">{t`Quorum and recovery`}</CardTitle>
-        <CardBody>
-          <Facts
-            label={t`Cluster status`}
-            facts={[
-              {
-                term: t`Voters`,
-                value: t`${reachableVoters} of ${voters} available · ${quorum} needed for quorum`,
-              },
-              { term: t`Leader`, value: nameOf(cluster, cluster.leader) ?? t`none` },
-              { term: t`Raft term`, value: formatNumber(cluster.term) },
-              { term: t`Common version`, value: cluster.commonVersion },
-              { term: t`Time to store`, value: <PaceText pace={pace} /> },
-              { term: t`Write stages`, value: <PaceStages pace={pace} /> },
-            ]}
-          />
-          <p className="hf-subtle hf-gap-above">
-            {t`Without a quorum, the cluster is read-only, and an owner can recover it on this page.`}{' '}
-            <HelpLink section="operating/disaster-recovery#loss-of-quorum">{t`Recovery guide`}</HelpLink>
-          </p>
-        </CardBody>
-      </Card>
+      <TitledCard title={t`Quorum and recovery`} isCompact>
+        <Facts
+          label={t`Cluster status`}
+          facts={[
+            {
+              term: t`Voters`,
+              value: t`${reachableVoters} of ${voters} available · ${quorum} needed for quorum`,
+            },
+            { term: t`Leader`, value: nameOf(cluster, cluster.leader) ?? t`none` },
+            { term: t`Raft term`, value: formatNumber(cluster.term) },
+            { term: t`Common version`, value: cluster.commonVersion },
+            { term: t`Time to store`, value: <PaceText pace={pace} /> },
+            { term: t`Write stages`, value: <PaceStages pace={pace} /> },
+          ]}
+        />
+        <p className="hf-subtle hf-gap-above">
+          {t`Without a quorum, the cluster is read-only, and an owner can recover it on this page.`}{' '}
+          <HelpLink section="operating/disaster-recovery#loss-of-quorum">{t`Recovery guide`}</HelpLink>
+        </p>
+      </TitledCard>
       {invitations.length > 0 && <InvitationsCard invitations={invitations} />}
     </>
   )
@@ -57,25 +55,25 @@ function SingleNode({ cluster, onTask }: TaskProps) {
   const may = useAllowed()
   const name = nameOf(cluster, cluster.nodeId) ?? cluster.nodeId
   return (
-    <Card isCompact>
-      <CardTitle component="h2">
+    <TitledCard
+      title={
         <Trans>
           <span dir="auto">{name}</span> is a single node
         </Trans>
-      </CardTitle>
-      <CardBody>
-        <Content component="p">
-          <Trans>
-            A cluster of 3 nodes keeps working when one node fails, and keeps every stored message on at least
-            2 nodes. Users can connect to any node.
-          </Trans>
-        </Content>
-        {may('cluster.create') ? (
-          <Button variant="secondary" onClick={() => onTask({ kind: 'create' })}>{t`Create cluster`}</Button>
-        ) : (
-          <p className="hf-subtle">{t`Only an owner can create a cluster.`}</p>
-        )}
-      </CardBody>
-    </Card>
+      }
+      isCompact
+    >
+      <Content component="p">
+        <Trans>
+          A cluster of 3 nodes keeps working when one node fails, and keeps every stored message on at least 2
+          nodes. Users can connect to any node.
+        </Trans>
+      </Content>
+      {may('cluster.create') ? (
+        <Button variant="secondary" onClick={() => onTask({ kind: 'create' })}>{t`Create cluster`}</Button>
+      ) : (
+        <p className="hf-subtle">{t`Only an owner can create a cluster.`}</p>
+      )}
+    </TitledCard>
   )
 }
