@@ -7,6 +7,7 @@ import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { trpc } from '../../lib/api.ts'
 import { paths } from '../../lib/paths.ts'
+import { DetailPart } from '../details/detail-part.tsx'
 import { QueryState } from '../failures/query-state.tsx'
 import { Link } from '../link.tsx'
 import { RelativeTime } from '../relative-time.tsx'
@@ -17,6 +18,14 @@ const shownMax = 100
 
 /** What the audit log says about one person, device, group or channel, newest first. */
 export function TargetHistory({ target }: { target: string }) {
+  return (
+    <DetailPart title={t`History`}>
+      <Events target={target} />
+    </DetailPart>
+  )
+}
+
+function Events({ target }: { target: string }) {
   const [limit, setLimit] = useState(shownAtFirst)
   const query = useQuery(trpc.audit.search.queryOptions({ target, limit }))
   if (query.data === undefined || query.isError)

@@ -2,7 +2,7 @@
 
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Form, ModalBody, ModalFooter, ModalHeader, Progress } from '@patternfly/react-core'
+import { Button, Form, ModalBody, ModalFooter, Progress } from '@patternfly/react-core'
 import { type FormEvent, useEffect, useId, useRef, useState } from 'react'
 import { noteFailure } from '../../lib/api.ts'
 import { formatNumber } from '../../lib/format.ts'
@@ -52,12 +52,12 @@ export function BulkDialog<Row>({ action, rows, nameOf, rowKey, onFinished, onCl
   const names = targets.slice(0, namesShown).map(nameOf).join(', ')
   const skipped = rows.length - total
   return (
-    <Dialog variant="medium" isOpen onClose={isRunning ? stop : onClose} aria-labelledby={`${id}-title`}>
-      <ModalHeader
-        title={finished === null ? action.question(total) : action.title}
-        labelId={`${id}-title`}
-        titleIconVariant={action.isDanger && finished === null ? 'warning' : undefined}
-      />
+    <Dialog
+      title={finished === null ? action.question(total) : action.title}
+      titleIconVariant={action.isDanger && finished === null ? 'warning' : undefined}
+      variant="medium"
+      onClose={isRunning ? stop : onClose}
+    >
       <ModalBody>
         {finished === null && (
           <Form id={`${id}-form`} onSubmit={(event) => void start(event)} noValidate>

@@ -4,12 +4,12 @@ import type { ReactNode } from 'react'
 interface DetailPartProps {
   title: string
   /** What to say when there is nothing; null: there is something. */
-  isEmpty: string | null
+  isEmpty?: string | null
   children: ReactNode
 }
 
 /** A part of a detail under a heading of its own. */
-export function DetailPart({ title, isEmpty, children }: DetailPartProps) {
+export function DetailPart({ title, isEmpty = null, children }: DetailPartProps) {
   return (
     <section>
       <Title headingLevel="h3" size="md">

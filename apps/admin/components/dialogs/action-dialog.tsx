@@ -1,7 +1,7 @@
 'use client'
 
 import { Trans } from '@lingui/react/macro'
-import { Button, Form, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
+import { Button, Form, ModalBody, ModalFooter } from '@patternfly/react-core'
 import { type FormEvent, type ReactNode, useEffect, useEffectEvent, useId, useState } from 'react'
 import { failureOf } from '../../lib/errors.ts'
 import { BusyButton } from '../busy-button.tsx'
@@ -53,17 +53,12 @@ export function ActionDialog(props: ActionDialogProps) {
   const close = isPending ? () => setIsHidden(true) : props.onClose
   return (
     <Dialog
+      title={props.title}
+      titleIconVariant={props.isDanger ? 'warning' : undefined}
       variant={variant}
-      isOpen
       onClose={close}
-      aria-labelledby={`${id}-title`}
       aria-describedby={props.isQuestion ? `${id}-body` : undefined}
     >
-      <ModalHeader
-        title={props.title}
-        labelId={`${id}-title`}
-        titleIconVariant={props.isDanger ? 'warning' : undefined}
-      />
       <ModalBody id={`${id}-body`}>
         <Form
           id={`${id}-form`}

@@ -1,6 +1,7 @@
 'use client'
 
-import { Modal, type ModalProps } from '@patternfly/react-core'
+import { Modal, ModalHeader, type ModalHeaderProps, type ModalProps } from '@patternfly/react-core'
+import { useId } from 'react'
 import { useOverlay } from './overlays.ts'
 import { useUnsavedChanges } from './unsaved-changes.ts'
 
@@ -27,21 +28,45 @@ function initialFocus(): HTMLElement {
   return body
 }
 
-interface DialogProps extends Omit<ModalProps, 'ref' | 'elementToFocus'> {
+interface DialogProps extends Omit<ModalProps, 'ref' | 'elementToFocus' | 'isOpen' | 'title'> {
+  /** Its heading and its accessible name. A dialog without one needs `aria-label`. */
+  title?: string
+  titleIconVariant?: ModalHeaderProps['titleIconVariant']
+  description?: string
   /** False if the content has its own. Hiding the button is not enough: the focus trap would still stop at it, and block Tab. */
   hasCloseButton?: boolean
 }
 
-/** The one dialog of the UI. */
-export function Dialog({ hasCloseButton = true, onClose, ...props }: DialogProps) {
-  useOverlay(props.isOpen === true, () => onClose?.(new KeyboardEvent('keydown', { key: 'Escape' })))
+/** The one dialog of the UI. It is open while it is rendered. */
+export function Dialog({
+  title,
+  titleIconVariant,
+  description,
+  hasCloseButton = true,
+  onClose,
+  children,
+  ...props
+}: DialogProps) {
+  const id = useId()
+  useOverlay(true, () => onClose?.(new KeyboardEvent('keydown', { key: 'Escape' })))
   const closing = onClose && (hasCloseButton ? { onClose } : { onEscapePress: onClose })
   // PatternFly passes the value to focus-trap, which also accepts a function.
-  return <Modal {...closing} {...props} elementToFocus={initialFocus as unknown as HTMLElement} />
+  return (
+    <Modal
+      isOpen
+      aria-labelledby={title === undefined ? undefined : id}
+      {...closing}
+      {...props}
+      elementToFocus={initialFocus as unknown as HTMLElement}
+    >
+      {title !== undefined && <ModalHeader {...{ title, titleIconVariant, description }} labelId={id} />}
+      {children}
+    </Modal>
+  )
 }
 
 /** A dialog with what is shown once: its button closes it, and neither Escape nor a cross does. */
-export function OnceDialog(props: Omit<ModalProps, 'ref' | 'elementToFocus' | 'onClose' | 'onEscapePress'>) {
-  useUnsavedChanges(props.isOpen === true)
+export function OnceDialog(props: Omit<DialogProps, 'onClose' | 'onEscapePress'>) {
+  useUnsavedChanges(true)
   return <Dialog {...props} onEscapePress={() => {}} />
 }

@@ -2,8 +2,8 @@
 
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, Button, ModalBody, ModalFooter, ModalHeader, Stack, StackItem } from '@patternfly/react-core'
-import { type ReactNode, useId } from 'react'
+import { Alert, Button, ModalBody, ModalFooter, Stack, StackItem } from '@patternfly/react-core'
+import type { ReactNode } from 'react'
 import { CopyableText } from '../copyable-text.tsx'
 import { OnceDialog } from './dialog.tsx'
 
@@ -31,10 +31,8 @@ export function SecretDialog({
   actions,
   onClose,
 }: SecretDialogProps) {
-  const id = useId()
   return (
-    <OnceDialog variant="medium" isOpen aria-labelledby={id}>
-      <ModalHeader title={title} labelId={id} />
+    <OnceDialog title={title} variant="medium">
       <ModalBody>
         <Stack hasGutter>
           <Alert variant="warning" isInline component="h2" title={t`The ${what} is shown only once`}>

@@ -3,25 +3,27 @@
 import { t } from '@lingui/core/macro'
 import { Alert, Button, Flex, TextArea } from '@patternfly/react-core'
 import { UploadIcon } from '@patternfly/react-icons/dist/esm/icons/upload-icon'
-import { useRef, useState } from 'react'
+import { useState } from 'react'
 import { certificatesAsPem } from '../../lib/pem.ts'
-import { CustomField, type FieldProps } from './custom-field.tsx'
+import { useFilePicker } from '../hooks/use-file-picker.tsx'
+import { CustomField, type FieldProps, useField } from './custom-field.tsx'
 
 const fileBytesMax = 256 * 1024
 
 /** CA certificates in PEM format: pasted, or read from a PEM or DER file. */
 export function CertificateField(props: FieldProps<string>) {
-  const picker = useRef<HTMLInputElement>(null)
+  const { value, onChange } = useField(props.field).input
   const [refusedFile, setRefusedFile] = useState<string | null>(null)
-  const read = async (file: File, onChange: (pem: string) => void) => {
+  const read = async (file: File) => {
     const bytes = file.size > fileBytesMax ? null : await file.arrayBuffer().catch(() => null)
     const pem = bytes && certificatesAsPem(new Uint8Array(bytes))
     setRefusedFile(pem === null ? file.name : null)
     if (pem !== null) onChange(pem)
   }
+  const picker = useFilePicker(([file]) => file && void read(file), { accept: '.pem,.crt,.cer,.der,.txt' })
   return (
     <CustomField {...props}>
-      {({ control, value, onChange }) => (
+      {({ control }) => (
         <Flex direction={{ default: 'column' }} gap={{ default: 'gapSm' }}>
           <TextArea
             {...control}
@@ -43,21 +45,11 @@ export function CertificateField(props: FieldProps<string>) {
               size="sm"
               icon={<UploadIcon />}
               isDisabled={control.isDisabled}
-              onClick={() => picker.current?.click()}
+              onClick={picker.open}
             >
               {t`Upload certificate…`}
             </Button>
-            <input
-              ref={picker}
-              type="file"
-              accept=".pem,.crt,.cer,.der,.txt"
-              hidden
-              onChange={({ target }) => {
-                const [file] = target.files ?? []
-                if (file !== undefined) void read(file, onChange)
-                target.value = ''
-              }}
-            />
+            {picker.input}
           </div>
           {refusedFile !== null && (
             <Alert

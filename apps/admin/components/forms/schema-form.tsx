@@ -68,21 +68,28 @@ export function SchemaForm(props: SchemaFormProps) {
   )
 }
 
+interface EditFormProps extends Pick<SchemaFormProps, 'form' | 'actions' | 'children'> {
+  submit?: string
+}
+
 /** A form over what is stored: it is saved or discarded once something in it is changed. */
-export function EditForm({ form, children }: { form: FormState; children: ReactNode }) {
+export function EditForm({ form, submit = t`Save`, actions, children }: EditFormProps) {
   useUnsavedChanges(form.isChanged)
   return (
     <SchemaForm
       form={form}
-      submit={t`Save`}
+      submit={submit}
       isReady={form.isChanged}
       isSticky={form.isChanged}
       actions={
-        form.isChanged && (
-          <Button variant="link" isDisabled={form.isPending} onClick={form.discard}>
-            <Trans>Discard changes</Trans>
-          </Button>
-        )
+        <>
+          {actions}
+          {form.isChanged && (
+            <Button variant="link" isDisabled={form.isPending} onClick={form.discard}>
+              <Trans>Discard changes</Trans>
+            </Button>
+          )}
+        </>
       }
     >
       {children}

@@ -12,6 +12,9 @@ interface TextFieldProps extends FieldProps<string | undefined> {
   isCode?: boolean
   /** Phones show their keys for digits. */
   isDigits?: boolean
+  type?: 'datetime-local'
+  /** The browser offers these, and accepts any other text. */
+  suggestions?: readonly string[]
 }
 
 export function TextField({
@@ -20,22 +23,37 @@ export function TextField({
   placeholder,
   isCode = false,
   isDigits = false,
+  type,
+  suggestions,
   ...props
 }: TextFieldProps) {
   return (
     <CustomField {...props}>
       {({ control, value, onChange }) => (
-        <TextInput
-          {...control}
-          value={value ?? ''}
-          onChange={(_event, text) => onChange(isCode ? text.toUpperCase() : text)}
-          isRequired={props.isRequired}
-          autoComplete={autoComplete}
-          autoFocus={autoFocus}
-          placeholder={placeholder}
-          {...(isDigits ? { className: 'hf-code-input', inputMode: 'numeric' } : {})}
-          {...(isCode ? { className: 'hf-code-input', spellCheck: false, autoCapitalize: 'characters' } : {})}
-        />
+        <>
+          <TextInput
+            {...control}
+            type={type}
+            list={suggestions && `${control.id}-list`}
+            value={value ?? ''}
+            onChange={(_event, text) => onChange(isCode ? text.toUpperCase() : text)}
+            isRequired={props.isRequired}
+            autoComplete={autoComplete}
+            autoFocus={autoFocus}
+            placeholder={placeholder}
+            {...(isDigits ? { className: 'hf-code-input', inputMode: 'numeric' } : {})}
+            {...(isCode
+              ? { className: 'hf-code-input', spellCheck: false, autoCapitalize: 'characters' }
+              : {})}
+          />
+          {suggestions && (
+            <datalist id={`${control.id}-list`}>
+              {suggestions.map((each) => (
+                <option key={each} value={each} />
+              ))}
+            </datalist>
+          )}
+        </>
       )}
     </CustomField>
   )
@@ -69,3 +87,6 @@ export const optional = <Schema extends z.ZodType<unknown, string | undefined>>(
     .string()
     .transform((text) => text.trim() || undefined)
     .pipe(schema)
+
+/** For a text that may stay empty, where the contract wants null then. */
+export const nullIfEmpty = z.string().transform((text) => text.trim() || null)

@@ -2,10 +2,9 @@
 import { faultLimits } from '@holdfast/api/contract/fault-list'
 import { isUnknownKey } from '@holdfast/api/contract/key-case'
 import { t } from '@lingui/core/macro'
-import { TextInput } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
-import { useId } from 'react'
-import { CustomField, type FieldProps } from '../../../components/forms/custom-field.tsx'
+import type { FieldProps } from '../../../components/forms/custom-field.tsx'
+import { TextField } from '../../../components/forms/text-field.tsx'
 import { trpc } from '../../../lib/api.ts'
 
 interface KeyFieldProps extends Pick<FieldProps<string>, 'field'> {
@@ -18,12 +17,12 @@ interface KeyFieldProps extends Pick<FieldProps<string>, 'field'> {
 
 /** Offers the keys that the source has reported, and accepts any other. */
 export function KeyField({ field, channel, source, alarmKey }: KeyFieldProps) {
-  const listId = useId()
   const query = { channels: [channel], ...(source && { source }), limit: 0, withKeys: true }
   const keys = useQuery(trpc.alarms.faults.queryOptions(query, { gcTime: 0 })).data?.keys
   const isUnknown = keys !== undefined && keys.length < faultLimits.keys && isUnknownKey(alarmKey, keys)
   return (
-    <CustomField
+    <TextField
+      suggestions={keys ?? []}
       field={field}
       label={t`Alarm key`}
       isRequired={source === ''}
@@ -32,24 +31,6 @@ export function KeyField({ field, channel, source, alarmKey }: KeyFieldProps) {
           ? t`No recent fault has this key. Check it: faults with any other key still ring.`
           : t`An alarm key names one fault, such as pump-3. Choose one that the source has reported, or leave the field empty to put the whole source in maintenance.`
       }
-    >
-      {({ control, value, onChange }) => (
-        <>
-          <TextInput
-            {...control}
-            list={listId}
-            autoComplete="off"
-            isRequired={source === ''}
-            value={value}
-            onChange={(_event, text) => onChange(text)}
-          />
-          <datalist id={listId}>
-            {keys?.map((key) => (
-              <option key={key} value={key} />
-            ))}
-          </datalist>
-        </>
-      )}
-    </CustomField>
+    />
   )
 }

@@ -3,9 +3,9 @@
 import { type AddedPager, pagerAdd } from '@holdfast/api/contract/pagers'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Content, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
+import { Button, Content, ModalBody, ModalFooter } from '@patternfly/react-core'
 import { useMutation, useQuery } from '@tanstack/react-query'
-import { useId, useState } from 'react'
+import { useState } from 'react'
 import { BusyButton } from '../../../components/busy-button.tsx'
 import { OnceDialog } from '../../../components/dialogs/dialog.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
@@ -54,17 +54,15 @@ function NameDialog({ onAdded, onClose }: { onAdded: (pager: AddedPager) => void
 }
 
 function SetupDialog({ added, onClose }: { added: AddedPager; onClose: () => void }) {
-  const id = useId()
   const mine = useQuery(trpc.pagers.mine.queryOptions())
   const pager = mine.data?.find((each) => each.id === added.id) ?? { ...added, isConnected: false }
   const test = useMutation({ mutationFn: () => api.pagers.test.mutate({ id: added.id }) })
   return (
-    <OnceDialog variant="medium" isOpen aria-labelledby={id}>
-      <ModalHeader
-        title={t`Connect a phone`}
-        labelId={id}
-        description={t`Complete all steps before you close this dialog.`}
-      />
+    <OnceDialog
+      title={t`Connect a phone`}
+      description={t`Complete all steps before you close this dialog.`}
+      variant="medium"
+    >
       <ModalBody>
         <SetupSteps pager={added} />
         <PagerCoverage pager={pager} />

@@ -3,13 +3,14 @@
 import type { PagerView } from '@holdfast/api/contract/pagers'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Card, CardBody, CardTitle, Content, Flex } from '@patternfly/react-core'
+import { Button, Content, Flex } from '@patternfly/react-core'
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { lazy, useState } from 'react'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { OnDemand } from '../../../components/failures/on-demand.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
+import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { RelativeTime } from '../../../components/relative-time.tsx'
 import { api, trpc } from '../../../lib/api.ts'
 import { failureOf } from '../../../lib/errors.ts'
@@ -28,39 +29,29 @@ export function PagersCard() {
   const [removing, setRemoving] = useState<PagerView | null>(null)
   const pagers = mine.data ?? []
   return (
-    <Card className="hf-form-card">
-      <CardTitle component="h2">
-        <Trans>Pagers</Trans>
-      </CardTitle>
-      <CardBody>
-        <Content component="p">
-          <Trans>
-            A pager is an Android phone with the ntfy app. It rings for alarms, urgent messages, direct
-            messages and mentions, also while it is locked and without internet access. iPhones are not
-            supported.
-          </Trans>
-        </Content>
-        {mine.data === undefined && <FailureAlert error={mine.error} onRetry={() => void mine.refetch()} />}
-        {pagers.length > 0 && (
-          <ul className={css.list} aria-label={t`Pagers`}>
-            {pagers.map((pager) => (
-              <PagerRow key={pager.id} pager={pager} onRemove={() => setRemoving(pager)} />
-            ))}
-          </ul>
-        )}
-        <Flex
-          className="hf-gap-above"
-          alignItems={{ default: 'alignItemsCenter' }}
-          gap={{ default: 'gapMd' }}
-        >
-          <Button variant="secondary" onClick={() => setConnecting(true)}>
-            <Trans>Connect a phone</Trans>
-          </Button>
-          <a href={paths.manual('using/phone')} target="_blank" rel="noreferrer">
-            <Trans>Help with pagers</Trans>
-          </a>
-        </Flex>
-      </CardBody>
+    <TitledCard title={t`Pagers`} className="hf-form-card">
+      <Content component="p">
+        <Trans>
+          A pager is an Android phone with the ntfy app. It rings for alarms, urgent messages, direct messages
+          and mentions, also while it is locked and without internet access. iPhones are not supported.
+        </Trans>
+      </Content>
+      {mine.data === undefined && <FailureAlert error={mine.error} onRetry={() => void mine.refetch()} />}
+      {pagers.length > 0 && (
+        <ul className={css.list} aria-label={t`Pagers`}>
+          {pagers.map((pager) => (
+            <PagerRow key={pager.id} pager={pager} onRemove={() => setRemoving(pager)} />
+          ))}
+        </ul>
+      )}
+      <Flex className="hf-gap-above" alignItems={{ default: 'alignItemsCenter' }} gap={{ default: 'gapMd' }}>
+        <Button variant="secondary" onClick={() => setConnecting(true)}>
+          <Trans>Connect a phone</Trans>
+        </Button>
+        <a href={paths.manual('using/phone')} target="_blank" rel="noreferrer">
+          <Trans>Help with pagers</Trans>
+        </a>
+      </Flex>
       {isConnecting && (
         <OnDemand onFailure={() => setConnecting(false)}>
           <ConnectPhoneDialog onClose={() => setConnecting(false)} />
@@ -81,7 +72,7 @@ export function PagersCard() {
           {t`The phone is disconnected immediately and no longer rings. Messages that it has received stay in the ntfy app until you unsubscribe there.`}
         </ConfirmDialog>
       )}
-    </Card>
+    </TitledCard>
   )
 }
 

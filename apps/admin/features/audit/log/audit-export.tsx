@@ -10,7 +10,6 @@ import {
   FormGroup,
   ModalBody,
   ModalFooter,
-  ModalHeader,
   Progress,
   Radio,
 } from '@patternfly/react-core'
@@ -107,8 +106,7 @@ export function ExportDialog({ filter, total, onClose }: ExportDialogProps) {
   })
   const isRunning = progress !== null && !progress.isDone && !progress.isCut
   return (
-    <Dialog variant="small" isOpen onClose={close} aria-labelledby="export-title">
-      <ModalHeader title={t`Export the audit log`} labelId="export-title" />
+    <Dialog title={t`Export the audit log`} variant="small" onClose={close}>
       <ModalBody>
         <Form className="hf-gap-below">
           <FormGroup role="radiogroup" label={t`Format`} fieldId="export-format" isStack>

@@ -4,16 +4,7 @@ import type { AuditView } from '@holdfast/api/contract/audit'
 import { limits } from '@holdfast/api/contract/limits'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import {
-  Alert,
-  Button,
-  Content,
-  ExpandableSection,
-  Flex,
-  PageSection,
-  Skeleton,
-  Stack,
-} from '@patternfly/react-core'
+import { Alert, Button, Content, ExpandableSection, Flex, PageSection, Stack } from '@patternfly/react-core'
 import { DownloadIcon } from '@patternfly/react-icons/dist/esm/icons/download-icon'
 import { HistoryIcon } from '@patternfly/react-icons/dist/esm/icons/history-icon'
 import { ShieldAltIcon } from '@patternfly/react-icons/dist/esm/icons/shield-alt-icon'
@@ -24,6 +15,7 @@ import { BusyButton } from '../../../components/busy-button.tsx'
 import { DetailDrawer } from '../../../components/details/detail-drawer.tsx'
 import { Ellipsis } from '../../../components/ellipsis.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { useNow } from '../../../components/hooks/use-now.ts'
 import { useSettled } from '../../../components/hooks/use-settled.ts'
 import { PageHeader } from '../../../components/page/page-header.tsx'
@@ -130,12 +122,8 @@ export function AuditPage() {
       onClose={() => select(null)}
       detail={
         <>
-          <FailureAlert error={detail.error} onRetry={() => void detail.refetch()} />
-          {detail.data ? (
-            <AuditDetail event={detail.data} />
-          ) : (
-            detail.error === null && <Skeleton screenreaderText={t`Loading`} />
-          )}
+          <QueryState query={detail} loading={t`Loading`} />
+          {detail.data && <AuditDetail event={detail.data} />}
         </>
       }
     >

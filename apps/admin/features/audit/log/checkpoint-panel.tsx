@@ -27,12 +27,12 @@ import { BusyButton } from '../../../components/busy-button.tsx'
 import { CopyableText } from '../../../components/copyable-text.tsx'
 import { Facts } from '../../../components/details/facts.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { useFilePicker } from '../../../components/hooks/use-file-picker.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { queryClient, trpc } from '../../../lib/api.ts'
 import { downloadText } from '../../../lib/download.ts'
 import { formatDateTime } from '../../../lib/format.ts'
 import { useAllowed } from '../../../session/use-session.ts'
-import { useFilePicker } from '../../files/attachments/use-file-picker.tsx'
 
 /** Characters of the root that are shown; the whole gets copied. */
 const rootShown = 16

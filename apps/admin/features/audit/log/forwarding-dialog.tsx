@@ -12,17 +12,14 @@ import * as z from 'zod'
 import { RadioField } from '../../../components/forms/choice-field.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { NumberField } from '../../../components/forms/number-field.tsx'
-import { TextAreaField, TextField } from '../../../components/forms/text-field.tsx'
+import { nullIfEmpty, TextAreaField, TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { api } from '../../../lib/api.ts'
 
 const schema = z.object({
   host: logServer.shape.host,
   port: logServer.shape.port.unwrap(),
-  ca: z
-    .string()
-    .transform((text) => text.trim() || null)
-    .pipe(logServer.shape.ca.unwrap()),
+  ca: nullIfEmpty.pipe(logServer.shape.ca.unwrap()),
   start: z.enum(['continue', ...forwardingStarts]),
 })
 

@@ -88,7 +88,7 @@ export function MemberFacts({ member, networks, isSingle }: MemberFactsProps) {
           ]}
         />
       </div>
-      <DetailPart title={t`Technical details`} isEmpty={null}>
+      <DetailPart title={t`Technical details`}>
         <Facts
           label={t`Technical details of ${name}`}
           facts={[

@@ -4,18 +4,7 @@ import type { RecoveryPlan } from '@holdfast/api/contract/cluster'
 import { textOf } from '@holdfast/api/contract/text-fields'
 import { ph, plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import {
-  Alert,
-  Button,
-  Content,
-  Form,
-  Label,
-  ModalBody,
-  ModalFooter,
-  ModalHeader,
-  ProgressStep,
-  ProgressStepper,
-} from '@patternfly/react-core'
+import { Alert, Button, Content, Form, Label, ModalBody, ModalFooter } from '@patternfly/react-core'
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { type FormEvent, useState } from 'react'
 import { BusyButton } from '../../../components/busy-button.tsx'
@@ -33,12 +22,12 @@ import { formatNumber } from '../../../lib/format.ts'
 import { RenderedText } from '../../../live/use-node-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import css from './cluster.module.css'
-import { stepLabel } from './join/join-steps.ts'
 import { restarting } from './refresh.ts'
+import { Steps } from './steps.tsx'
 
 /** A node that is started meanwhile changes the plan within this. */
 const refreshMs = 3_000
-const steps = [t`Compare nodes`, t`Review data loss`, t`Confirm`] as const
+const steps = [{ title: t`Compare nodes` }, { title: t`Review data loss` }, { title: t`Confirm` }]
 
 interface RecoveryWizardProps {
   onRestart: () => void
@@ -67,27 +56,9 @@ export function RecoveryWizard({ onRestart, onClose }: RecoveryWizardProps) {
       recover.mutate({ confirm: typed.trim(), index: plan.data.index })
   }
   return (
-    <Dialog variant="medium" isOpen onClose={close} aria-labelledby="recovery-title">
-      <ModalHeader
-        title={t`Recover from loss of quorum`}
-        titleIconVariant="danger"
-        labelId="recovery-title"
-      />
+    <Dialog title={t`Recover from loss of quorum`} titleIconVariant="danger" variant="medium" onClose={close}>
       <ModalBody>
-        <ProgressStepper aria-label={t`Recovery steps`} className="hf-gap-below">
-          {steps.map((title, index) => (
-            <ProgressStep
-              key={title}
-              id={`recovery-${index}`}
-              titleId={`recovery-${index}-title`}
-              variant={index < step ? 'success' : index === step ? 'info' : 'pending'}
-              isCurrent={index === step}
-              aria-label={stepLabel(title, index, step)}
-            >
-              {title}
-            </ProgressStep>
-          ))}
-        </ProgressStepper>
+        <Steps aria-label={t`Recovery steps`} className="hf-gap-below" steps={steps} at={step} />
         {plan.data === undefined ? (
           <QueryState query={plan} loading={t`Querying the remaining nodes`} height="10rem" />
         ) : step === 0 ? (
@@ -105,7 +76,7 @@ export function RecoveryWizard({ onRestart, onClose }: RecoveryWizardProps) {
               </Trans>
             </Content>
             <TypedText wanted={facility ?? ''} text={typed} onChange={setTyped} />
-            {plan.data !== undefined && !isPossible && (
+            {!isPossible && (
               <Alert
                 variant="warning"
                 isInline

@@ -2,12 +2,12 @@
 
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, Button, Card, CardBody, ProgressStep, ProgressStepper, Title } from '@patternfly/react-core'
+import { Alert, Button, Card, CardBody, Title } from '@patternfly/react-core'
 import { useEffect, useState } from 'react'
 import { useNow } from '../../../components/hooks/use-now.ts'
 import { nodeNow } from '../../../lib/clock.ts'
 import { useReachability } from '../../../lib/connection/reachability.ts'
-import { stepLabel } from './join/join-steps.ts'
+import { Steps } from './steps.tsx'
 
 /** Longer than any restart seen; from then on somebody should look. */
 const lateMs = 90_000
@@ -39,27 +39,14 @@ export function RestartProgress(props: RestartProgressProps) {
   }, [isDone, onDone])
 
   const at = !reachable ? 1 : wasGone ? 2 : 1
-  const steps = [props.first, t`The node restarts`, props.last]
+  const steps = [{ title: props.first }, { title: t`The node restarts` }, { title: props.last }]
   return (
     <Card>
       <CardBody>
         <Title headingLevel="h2" size="lg" className="hf-gap-below">
           {props.title}
         </Title>
-        <ProgressStepper isVertical aria-label={props.title}>
-          {steps.map((step, index) => (
-            <ProgressStep
-              key={step}
-              id={`restart-${index}`}
-              titleId={`restart-${index}-title`}
-              variant={index < at ? 'success' : index === at ? 'info' : 'pending'}
-              isCurrent={index === at}
-              aria-label={stepLabel(step, index, at)}
-            >
-              {step}
-            </ProgressStep>
-          ))}
-        </ProgressStepper>
+        <Steps isVertical aria-label={props.title} steps={steps} at={at} />
         {now - startedAt > lateMs && (
           <Alert
             variant="warning"

@@ -2,9 +2,9 @@
 
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, Grid, GridItem, Skeleton, Stack, Title } from '@patternfly/react-core'
+import { Alert, Grid, GridItem, Stack, Title } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
-import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { Link } from '../../../components/link.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
@@ -21,10 +21,9 @@ const refreshMs = 3000
 export function InputsTab({ node }: { node: string }) {
   const may = useAllowed()
   const query = useQuery(trpc.nodeConfig.inputs.queryOptions({ node }, polling(refreshMs)))
-  const failure = <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
+  const state = <QueryState query={query} loading={t`Loading the inputs`} height="20rem" />
   const view = query.data
-  if (view === undefined)
-    return query.error ? failure : <Skeleton height="20rem" screenreaderText={t`Loading the inputs`} />
+  if (view === undefined) return state
   if (view.inputs === null)
     return (
       <Alert variant="info" isInline component="h2" title={t`Gateways have no inputs`}>
@@ -33,7 +32,7 @@ export function InputsTab({ node }: { node: string }) {
     )
   return (
     <Stack hasGutter>
-      {failure}
+      {state}
       <p>
         <Trans>An input accepts alarms only from the addresses of connected equipment.</Trans>{' '}
         {firewallNotes[view.platform]}{' '}

@@ -12,7 +12,6 @@ import {
   ExpandableSection,
   ModalBody,
   ModalFooter,
-  ModalHeader,
   Spinner,
 } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
@@ -38,12 +37,12 @@ import { useBrowserDevice } from './use-browser-device.ts'
 export function BrowserDeviceDialog({ onClose }: { onClose: () => void }) {
   const { key, mine, device, isLoaded } = useBrowserDevice()
   return (
-    <Dialog variant="small" isOpen onClose={onClose} aria-labelledby="device-title">
-      <ModalHeader
-        title={t`This browser as a device`}
-        labelId="device-title"
-        description={t`An enrolled browser authenticates with its own key. Where approved devices are required, a stolen password or cookie is useless elsewhere.`}
-      />
+    <Dialog
+      title={t`This browser as a device`}
+      description={t`An enrolled browser authenticates with its own key. Where approved devices are required, a stolen password or cookie is useless elsewhere.`}
+      variant="small"
+      onClose={onClose}
+    >
       <ModalBody>
         <FailureAlert error={key.error ?? mine.error} />
         {!isLoaded ? (

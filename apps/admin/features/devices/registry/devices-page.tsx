@@ -2,21 +2,13 @@
 
 import type { DeviceView } from '@holdfast/api/contract/devices'
 import { plural, t } from '@lingui/core/macro'
-import { Trans } from '@lingui/react/macro'
-import {
-  Button,
-  PageSection,
-  Stack,
-  StackItem,
-  Title,
-  ToggleGroup,
-  ToggleGroupItem,
-} from '@patternfly/react-core'
+import { Button, PageSection, Stack, ToggleGroup, ToggleGroupItem } from '@patternfly/react-core'
 import { LaptopIcon } from '@patternfly/react-icons/dist/esm/icons/laptop-icon'
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { TargetHistory } from '../../../components/audit/target-history.tsx'
 import { DetailDrawer } from '../../../components/details/detail-drawer.tsx'
+import { DetailPart } from '../../../components/details/detail-part.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { useNow } from '../../../components/hooks/use-now.ts'
 import { PageHeader } from '../../../components/page/page-header.tsx'
@@ -163,21 +155,11 @@ export function DevicesPage() {
           <FailureAlert error={detail.error} onRetry={() => void detail.refetch()} />
           {device && <DeviceFacts device={device} now={now} />}
           {device && device.status !== 'pending' && (
-            <StackItem>
-              <Title headingLevel="h3" size="md">
-                <Trans>Connections</Trans>
-              </Title>
+            <DetailPart title={t`Connections`}>
               <ConnectionTimeline id={device.id} now={now} />
-            </StackItem>
+            </DetailPart>
           )}
-          {device && may('audit.search') && (
-            <StackItem>
-              <Title headingLevel="h3" size="md">
-                <Trans>History</Trans>
-              </Title>
-              <TargetHistory target={device.id} />
-            </StackItem>
-          )}
+          {device && may('audit.search') && <TargetHistory target={device.id} />}
         </Stack>
       }
     >

@@ -1,6 +1,6 @@
 'use client'
 import { plural, t } from '@lingui/core/macro'
-import { Button, Content, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
+import { Button, Content, ModalBody, ModalFooter } from '@patternfly/react-core'
 import { useId } from 'react'
 import { Dialog } from '../../../components/dialogs/dialog.tsx'
 
@@ -18,8 +18,13 @@ export function MetadataDialog({ files, onAttach, onClose }: MetadataDialogProps
     onAttach()
   }
   return (
-    <Dialog variant="small" isOpen onClose={onClose} aria-labelledby={`${id}-title`} aria-describedby={id}>
-      <ModalHeader title={t`Metadata cannot be removed`} labelId={`${id}-title`} titleIconVariant="warning" />
+    <Dialog
+      title={t`Metadata cannot be removed`}
+      titleIconVariant="warning"
+      variant="small"
+      onClose={onClose}
+      aria-describedby={id}
+    >
       <ModalBody id={id}>
         <Content>
           <p>

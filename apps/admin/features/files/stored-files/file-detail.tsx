@@ -39,7 +39,7 @@ export function FileDetail({ file }: { file: StoredFileDetail }) {
           { term: t`Uploaded`, value: <RelativeTime at={file.at} /> },
         ]}
       />
-      <DetailPart title={t`Replicas`} isEmpty={null}>
+      <DetailPart title={t`Replicas`}>
         <List isPlain isBordered>
           {copies.map(({ node, isHere }) => (
             <ListItem key={node}>

@@ -1,8 +1,7 @@
 'use client'
 
 import { plural, t } from '@lingui/core/macro'
-import { Trans } from '@lingui/react/macro'
-import { Flex, Stack, StackItem, Title, ToggleGroup, ToggleGroupItem } from '@patternfly/react-core'
+import { Flex, Stack, ToggleGroup, ToggleGroupItem } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
 import { TargetHistory } from '../../../components/audit/target-history.tsx'
@@ -65,14 +64,7 @@ export function StoredFilesTab({ frame }: { frame: (content: ReactNode) => React
         <Stack hasGutter>
           <QueryState query={detail} loading={t`Loading the file`} />
           {file && <FileDetail file={file} />}
-          {file && may('audit.search') && (
-            <StackItem>
-              <Title headingLevel="h3" size="md">
-                <Trans>History</Trans>
-              </Title>
-              <TargetHistory target={file.id} />
-            </StackItem>
-          )}
+          {file && may('audit.search') && <TargetHistory target={file.id} />}
         </Stack>
       }
     >

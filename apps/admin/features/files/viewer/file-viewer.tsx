@@ -65,13 +65,7 @@ export function FileViewer({ onClose, ...source }: GallerySource & { onClose: ()
   }, [isGone, onClose])
   if (isGone) return null
   return (
-    <Dialog
-      isOpen
-      hasCloseButton={!hasToolbar}
-      className={css.viewer}
-      aria-label={file.name}
-      onClose={onClose}
-    >
+    <Dialog hasCloseButton={!hasToolbar} className={css.viewer} aria-label={file.name} onClose={onClose}>
       <div ref={setRoot} className={css.root} />
       {root && (
         <Lightbox

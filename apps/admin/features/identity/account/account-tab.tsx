@@ -1,7 +1,7 @@
 'use client'
 
 import { t } from '@lingui/core/macro'
-import { Stack, StackItem } from '@patternfly/react-core'
+import { Stack } from '@patternfly/react-core'
 import type { ReactNode } from 'react'
 import { Facts } from '../../../components/details/facts.tsx'
 import { TitledCard } from '../../../components/page/titled-card.tsx'
@@ -45,7 +45,7 @@ export function AccountTab({ pagers }: { pagers: ReactNode }) {
       </TitledCard>
       <SingleSignOnAccount />
       <FactorsCard />
-      {may('pagers.mine') && <StackItem>{pagers}</StackItem>}
+      {may('pagers.mine') && pagers}
       <TitledCard title={t`Active sessions`}>
         <SessionsTable />
       </TitledCard>

@@ -5,10 +5,9 @@ import { t } from '@lingui/core/macro'
 import { Button, FormSection, Grid } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
-import { useUnsavedChanges } from '../../../components/dialogs/unsaved-changes.ts'
 import { CheckboxField } from '../../../components/forms/choice-field.tsx'
 import { DurationField } from '../../../components/forms/duration-field.tsx'
-import { SchemaForm } from '../../../components/forms/schema-form.tsx'
+import { EditForm } from '../../../components/forms/schema-form.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
@@ -47,7 +46,6 @@ export function DirectoryForm({ settings, isReadOnly, onSaved }: DirectoryFormPr
       return valuesOf(saved)
     },
   })
-  useUnsavedChanges(form.isChanged)
   /** The group search must work while a mapping is incomplete. */
   const connection = () => {
     const { data } = schema.safeParse({ ...form.getValues(), mappings: [] })
@@ -65,17 +63,7 @@ export function DirectoryForm({ settings, isReadOnly, onSaved }: DirectoryFormPr
   }
   return (
     <>
-      <SchemaForm
-        form={form}
-        submit={settings.config === null ? t`Save and turn on` : t`Save`}
-        isReady={form.isChanged}
-        isSticky={form.isChanged}
-        actions={
-          form.isChanged && (
-            <Button variant="link" isDisabled={form.isPending} onClick={discard}>{t`Discard changes`}</Button>
-          )
-        }
-      >
+      <EditForm form={{ ...form, discard }} submit={settings.config === null ? t`Save and turn on` : t`Save`}>
         <ServerFields form={form} hasPassword={settings.config !== null} />
         <SearchFields form={form} />
         {!isReadOnly && (
@@ -120,7 +108,7 @@ export function DirectoryForm({ settings, isReadOnly, onSaved }: DirectoryFormPr
             description={t`Otherwise, an account is created at its first sign-in.`}
           />
         </FormSection>
-      </SchemaForm>
+      </EditForm>
       {previewed && <PreviewDialog draft={previewed} onClose={() => setPreviewed(null)} />}
     </>
   )

@@ -2,11 +2,11 @@
 
 import type { LdapSettings } from '@holdfast/api/contract/ldap'
 import { plural, t } from '@lingui/core/macro'
-import { Alert, Button, Card, CardBody, PageSection, Skeleton, Stack } from '@patternfly/react-core'
+import { Alert, Button, Card, CardBody, PageSection, Stack } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
-import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { PageHeader } from '../../../components/page/page-header.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
@@ -21,7 +21,8 @@ function store(settings: LdapSettings): void {
 
 export function DirectoryPage() {
   const mayChange = useAllowed()('ldap.set')
-  const { data: settings, error, refetch } = useQuery(trpc.ldap.get.queryOptions())
+  const query = useQuery(trpc.ldap.get.queryOptions())
+  const settings = query.data
   // The dialog keeps the version that it was opened with, so that the node detects a concurrent edit.
   const [removing, setRemoving] = useState<{ version: number } | null>(null)
   // Removal replaces the form, with its edits and its test result.
@@ -45,10 +46,7 @@ export function DirectoryPage() {
       />
       <PageSection>
         <Stack hasGutter className="hf-form-card">
-          <FailureAlert error={error} onRetry={() => void refetch()} />
-          {settings === undefined && error === null && (
-            <Skeleton height="20rem" screenreaderText={t`Loading`} />
-          )}
+          <QueryState query={query} loading={t`Loading`} height="20rem" />
           {settings && !mayChange && (
             <Alert
               variant="info"

@@ -1,4 +1,5 @@
 /** Converts between the directory form's flat values and the contract's configuration. */
+
 import {
   keepsBindPassword,
   type LdapConfig,
@@ -11,10 +12,10 @@ import {
 } from '@holdfast/api/contract/ldap'
 import { t } from '@lingui/core/macro'
 import * as z from 'zod'
+import { nullIfEmpty } from '../../../components/forms/text-field.tsx'
 import { mappingRows, rowsOf } from './mapping-rows.ts'
 
 const { shape } = ldapConfig
-const nullIfEmpty = z.string().transform((text) => text.trim() || null)
 
 const fields = ldapConfig.extend({
   urls: z

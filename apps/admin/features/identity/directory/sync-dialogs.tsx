@@ -9,7 +9,7 @@ import {
   ldapSyncLimits,
 } from '@holdfast/api/contract/ldap-sync'
 import { plural, t } from '@lingui/core/macro'
-import { Alert, Button, ModalBody, ModalFooter, ModalHeader, Skeleton, Stack } from '@patternfly/react-core'
+import { Alert, Button, ModalBody, ModalFooter, Skeleton, Stack } from '@patternfly/react-core'
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { type ReactNode, useId } from 'react'
 import { ActionDialog } from '../../../components/dialogs/action-dialog.tsx'
@@ -60,10 +60,8 @@ interface ReportDialogProps {
 }
 
 function ReportDialog({ title, onClose, children }: ReportDialogProps) {
-  const id = useId()
   return (
-    <Dialog variant="medium" isOpen onClose={onClose} aria-labelledby={id}>
-      <ModalHeader title={title} labelId={id} />
+    <Dialog title={title} variant="medium" onClose={onClose}>
       <ModalBody tabIndex={0}>
         <Stack hasGutter>{children}</Stack>
       </ModalBody>

@@ -4,7 +4,7 @@ import type { GroupView } from '@holdfast/api/contract/groups'
 import { limits } from '@holdfast/api/contract/limits'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Content, Flex, Skeleton, StackItem, Title } from '@patternfly/react-core'
+import { Button, Content, Flex, Skeleton, Title } from '@patternfly/react-core'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
@@ -125,14 +125,7 @@ function Group({ group, onRemoved }: { group: GroupView; onRemoved: () => void }
         textOf={({ name, displayName }) => `${name} ${displayName}`}
         empty={{ title: t`No members`, body: t`Add people to this group.` }}
       />
-      {may('audit.search') && (
-        <StackItem>
-          <Title headingLevel="h3" size="md">
-            <Trans>History</Trans>
-          </Title>
-          <TargetHistory target={group.id} />
-        </StackItem>
-      )}
+      {may('audit.search') && <TargetHistory target={group.id} />}
       {dialog === 'add' && <GroupAddMembers group={group} onClose={() => setDialog(null)} />}
       {dialog === 'edit' && <GroupEdit group={group} onClose={() => setDialog(null)} />}
       {dialog === 'remove' && (

@@ -3,7 +3,7 @@
 import type { PersonView } from '@holdfast/api/contract/people'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
+import { Alert, Button, ModalBody, ModalFooter } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { CopyableText } from '../../../components/copyable-text.tsx'
 import { Facts } from '../../../components/details/facts.tsx'
@@ -32,8 +32,7 @@ export function PasswordShown({
   const invitee = person.kind === 'person' ? { ...person, password } : null
   if (!isGenerated) return invitee && <InvitationDialog person={invitee} onClose={onClose} />
   return (
-    <OnceDialog variant="small" isOpen aria-labelledby="password-title">
-      <ModalHeader title={t`Password for ${name}`} labelId="password-title" />
+    <OnceDialog title={t`Password for ${name}`} variant="small">
       <ModalBody>
         <Alert variant="warning" isInline title={t`This password is shown only once`}>
           <Trans>

@@ -1,20 +1,11 @@
 'use client'
 
 import { t } from '@lingui/core/macro'
-import {
-  Button,
-  PageSection,
-  Skeleton,
-  Stack,
-  Tab,
-  TabContent,
-  Tabs,
-  TabTitleText,
-} from '@patternfly/react-core'
+import { Button, PageSection, Stack, Tab, TabContent, Tabs, TabTitleText } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { DetailDrawer } from '../../../components/details/detail-drawer.tsx'
-import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { PageHeader } from '../../../components/page/page-header.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { trpc } from '../../../lib/api.ts'
@@ -72,10 +63,7 @@ export function PeoplePage() {
       onClose={() => select(null)}
       detail={
         <Stack hasGutter>
-          {isPerson && <FailureAlert error={detail.error} onRetry={() => void detail.refetch()} />}
-          {isPerson && person === undefined && detail.error === null && (
-            <Skeleton screenreaderText={t`Loading the person`} />
-          )}
+          {isPerson && <QueryState query={detail} loading={t`Loading the person`} />}
           {person && <PersonDetailView person={person} />}
           {isGroup && <GroupDetail group={group} onRemoved={() => select(null)} />}
         </Stack>

@@ -138,7 +138,6 @@ export function PeopleTable({ selectedId, onSelect, actionsOf }: PeopleTableProp
       label={t`People`}
       columns={list.data?.rows.some(({ providers }) => providers.length > 0) ? columnsWithSource : columns}
       {...table(list)}
-      rows={list.data?.rows}
       rowKey={(row) => row.id}
       onOpen={(row) => onSelect(row.id)}
       openKey={selectedId}

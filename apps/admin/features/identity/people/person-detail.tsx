@@ -129,11 +129,7 @@ export function PersonDetailView({ person }: { person: PersonDetail }) {
           ))}
         </List>
       </DetailPart>
-      {may('audit.search') && (
-        <DetailPart title={t`History`} isEmpty={null}>
-          <TargetHistory target={person.id} />
-        </DetailPart>
-      )}
+      {may('audit.search') && <TargetHistory target={person.id} />}
     </>
   )
 }

@@ -23,16 +23,8 @@ export interface PersonDialogProps {
   onClose: () => void
 }
 
-/** Says what was done, and loads again what shows it. */
-function useDone() {
-  const toasts = useToasts()
-  return (title: string) => {
-    toasts.success(title)
-  }
-}
-
 export function RenameDialog({ person, onClose }: PersonDialogProps) {
-  const done = useDone()
+  const toasts = useToasts()
   const { id, displayName } = person
   const form = useSchemaForm({
     schema: personUpdate,
@@ -40,7 +32,7 @@ export function RenameDialog({ person, onClose }: PersonDialogProps) {
     send: async (changed) => {
       const saved = await api.people.update.mutate(changed)
       onClose()
-      done(t`${{ name: saved.displayName }} saved`)
+      toasts.success(t`${{ name: saved.displayName }} saved`)
     },
   })
   return (
@@ -60,7 +52,7 @@ export function RenameDialog({ person, onClose }: PersonDialogProps) {
 }
 
 export function RoleDialog({ person, onClose }: PersonDialogProps) {
-  const done = useDone()
+  const toasts = useToasts()
   const { id, role } = person
   const form = useSchemaForm({
     schema: setRoleInput,
@@ -68,7 +60,7 @@ export function RoleDialog({ person, onClose }: PersonDialogProps) {
     send: async (changed) => {
       const saved = await api.people.setRole.mutate(changed)
       onClose()
-      done(t`Role of ${{ name: saved.displayName }} changed to ${{ role: roleTitles[saved.role] }}`)
+      toasts.success(t`Role of ${{ name: saved.displayName }} changed to ${{ role: roleTitles[saved.role] }}`)
     },
   })
   return (
@@ -94,7 +86,7 @@ interface PasswordDialogProps extends PersonDialogProps {
 }
 
 export function PasswordDialog({ person, onClose, onMade }: PasswordDialogProps) {
-  const done = useDone()
+  const toasts = useToasts()
   const { id, name, displayName, kind } = person
   const form = useSchemaForm({
     schema: passwordSchema,
@@ -105,7 +97,7 @@ export function PasswordDialog({ person, onClose, onMade }: PasswordDialogProps)
       await api.people.setPassword.mutate({ ...rest, password })
       onClose()
       onMade({ person: { ...person, mustChange: true }, password, isGenerated: typed === null })
-      done(t`Password set for ${displayName}`)
+      toasts.success(t`Password set for ${displayName}`)
     },
   })
   return (
@@ -126,7 +118,7 @@ export function PasswordDialog({ person, onClose, onMade }: PasswordDialogProps)
 }
 
 export function SuspendDialog({ person, onClose }: PersonDialogProps) {
-  const done = useDone()
+  const toasts = useToasts()
   return (
     <ConfirmDialog
       isDanger
@@ -134,7 +126,7 @@ export function SuspendDialog({ person, onClose }: PersonDialogProps) {
       confirm={t`Suspend`}
       run={async () => {
         await api.people.suspend.mutate({ id: person.id })
-        done(t`${{ name: person.displayName }} suspended`)
+        toasts.success(t`${{ name: person.displayName }} suspended`)
       }}
       onClose={onClose}
     >
@@ -149,7 +141,7 @@ export function SuspendDialog({ person, onClose }: PersonDialogProps) {
 }
 
 export function ResetFactorsDialog({ person, onClose }: PersonDialogProps) {
-  const done = useDone()
+  const toasts = useToasts()
   const { personId, role } = useSession()
   const isOwnRequest = person.factorResetBy === personId
   const mustAsk = needsApprovalToReset(role) && (person.factorResetBy === null || isOwnRequest)
@@ -161,7 +153,7 @@ export function ResetFactorsDialog({ person, onClose }: PersonDialogProps) {
       isReady={!(mustAsk && isOwnRequest)}
       run={async () => {
         const { isDone } = await api.people.resetFactors.mutate({ id: person.id })
-        done(
+        toasts.success(
           isDone
             ? t`Second factor reset for ${{ name: person.displayName }}`
             : t`Reset requested. A second person must approve it.`,
@@ -182,14 +174,14 @@ export function ResetFactorsDialog({ person, onClose }: PersonDialogProps) {
 }
 
 export function EndSessionsDialog({ person, onClose }: PersonDialogProps) {
-  const done = useDone()
+  const toasts = useToasts()
   return (
     <ConfirmDialog
       title={t`End all sessions for ${{ name: person.displayName }}?`}
       confirm={t`End all sessions`}
       run={async () => {
         await api.people.endSessions.mutate({ id: person.id })
-        done(t`${{ name: person.displayName }} is signed out everywhere`)
+        toasts.success(t`${{ name: person.displayName }} is signed out everywhere`)
       }}
       onClose={onClose}
     >
@@ -203,7 +195,7 @@ export function EndSessionsDialog({ person, onClose }: PersonDialogProps) {
 }
 
 export function EraseDialog({ person, onClose }: PersonDialogProps) {
-  const done = useDone()
+  const toasts = useToasts()
   return (
     <ConfirmDialog
       isDanger
@@ -212,7 +204,7 @@ export function EraseDialog({ person, onClose }: PersonDialogProps) {
       typed={person.name}
       run={async () => {
         await api.people.erase.mutate({ id: person.id })
-        done(t`${{ name: person.displayName }} erased`)
+        toasts.success(t`${{ name: person.displayName }} erased`)
       }}
       onClose={onClose}
     >

@@ -24,7 +24,7 @@ export function PersonProfile({ person }: { person: PersonView }) {
   const mayClear = may('profiles.clear') && mayGrant(role, person.role)
   const name = person.displayName
   return (
-    <DetailPart title={t`Profile`} isEmpty={null}>
+    <DetailPart title={t`Profile`}>
       {profile.picture !== null && (
         <Flex alignItems={{ default: 'alignItemsCenter' }} gap={{ default: 'gapSm' }}>
           <Disc author={person} url={pictureUrl(profile.picture)} large />

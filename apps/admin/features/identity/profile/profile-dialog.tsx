@@ -4,11 +4,12 @@ import { t } from '@lingui/core/macro'
 import { Button, FormGroup, FormSelect, FormSelectOption, TextInput } from '@patternfly/react-core'
 import { TimesIcon } from '@patternfly/react-icons/dist/esm/icons/times-icon'
 import { useMutation } from '@tanstack/react-query'
-import { type KeyboardEvent, useId, useRef, useState } from 'react'
+import { type KeyboardEvent, useId, useState } from 'react'
 import { IconButton } from '../../../components/chat/icon-button.tsx'
 import { Popup } from '../../../components/chat/popup.tsx'
 import { ActionDialog } from '../../../components/dialogs/action-dialog.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { useFilePicker } from '../../../components/hooks/use-file-picker.tsx'
 import { api } from '../../../lib/api.ts'
 import { nodeNow } from '../../../lib/clock.ts'
 import { formatDateTime } from '../../../lib/format.ts'
@@ -60,8 +61,8 @@ export function ProfileDialog({ onClose }: { onClose: () => void }) {
   const stored = useProfile(personId)
   const [picture, setPicture] = useState<string | null>()
   const [draft, setDraft] = useState<StatusDraft>()
-  const fileInput = useRef<HTMLInputElement>(null)
   const scale = useMutation({ mutationFn: scalePicture, onSuccess: setPicture })
+  const picker = useFilePicker(([file]) => file && scale.mutate(file), { accept: 'image/*' })
   const save = useMutation({
     mutationFn: () => api.profiles.update.mutate({ picture, status: draft && statusOf(draft) }),
     onSuccess: onClose,
@@ -91,7 +92,7 @@ export function ProfileDialog({ onClose }: { onClose: () => void }) {
             {displayName}
           </strong>
           <div className={css.buttons}>
-            <Button variant="secondary" size="sm" onClick={() => fileInput.current?.click()}>
+            <Button variant="secondary" size="sm" onClick={picker.open}>
               {t`Choose a picture…`}
             </Button>
             {url !== null && (
@@ -101,17 +102,7 @@ export function ProfileDialog({ onClose }: { onClose: () => void }) {
             )}
           </div>
         </div>
-        <input
-          ref={fileInput}
-          type="file"
-          accept="image/*"
-          hidden
-          onChange={({ target }) => {
-            const [file] = target.files ?? []
-            if (file) scale.mutate(file)
-            target.value = ''
-          }}
-        />
+        {picker.input}
       </div>
       <FailureAlert error={scale.error} />
       <StatusFields status={draft ?? current} onChange={setDraft} />

@@ -5,7 +5,7 @@
  */
 import { loginInput } from '@holdfast/api/contract/auth'
 import { t } from '@lingui/core/macro'
-import { Content, ModalBody, ModalHeader } from '@patternfly/react-core'
+import { Content, ModalBody } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { Dialog } from '../../../components/dialogs/dialog.tsx'
@@ -61,8 +61,7 @@ export function RenewDialog({ onClose }: { onClose: () => void }) {
     )
   if (second !== null)
     return (
-      <Dialog variant="small" isOpen onClose={onClose} aria-label={title}>
-        <ModalHeader title={title} />
+      <Dialog title={title} variant="small" onClose={onClose}>
         <ModalBody>
           <LoginFactor
             needed={second.needed}

@@ -2,15 +2,14 @@
 
 import type { OidcStatus, OidcTestInput } from '@holdfast/api/contract/oidc'
 import { t } from '@lingui/core/macro'
-import { Button, FormSection, Grid } from '@patternfly/react-core'
+import { FormSection, Grid } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
 import { BusyButton } from '../../../components/busy-button.tsx'
-import { useUnsavedChanges } from '../../../components/dialogs/unsaved-changes.ts'
 import { CertificateField } from '../../../components/forms/certificate-field.tsx'
 import { CheckboxField } from '../../../components/forms/choice-field.tsx'
 import { CustomField } from '../../../components/forms/custom-field.tsx'
 import { PasswordInput } from '../../../components/forms/password-field.tsx'
-import { SchemaForm } from '../../../components/forms/schema-form.tsx'
+import { EditForm } from '../../../components/forms/schema-form.tsx'
 import { TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../../components/notice/toasts.tsx'
@@ -43,27 +42,19 @@ export function ProviderForm({ status, isReadOnly, onSaved }: ProviderFormProps)
       return valuesOf(saved)
     },
   })
-  useUnsavedChanges(form.isChanged)
   const runTest = form.handleSubmit(({ config, clientSecret }) => test.mutate({ config, clientSecret }))
   const discard = () => {
     test.reset()
     form.discard()
   }
   return (
-    <SchemaForm
-      form={form}
+    <EditForm
+      form={{ ...form, discard }}
       submit={status.config === null ? t`Save and turn on` : t`Save`}
-      isReady={form.isChanged}
-      isSticky={form.isChanged}
       actions={
-        <>
-          <BusyButton variant="secondary" isBusy={test.isPending} onClick={() => void runTest()}>
-            {t`Test connection`}
-          </BusyButton>
-          {form.isChanged && (
-            <Button variant="link" isDisabled={form.isPending} onClick={discard}>{t`Discard changes`}</Button>
-          )}
-        </>
+        <BusyButton variant="secondary" isBusy={test.isPending} onClick={() => void runTest()}>
+          {t`Test connection`}
+        </BusyButton>
       }
     >
       <FormSection title={t`Identity provider`} titleElement="h2">
@@ -146,6 +137,6 @@ export function ProviderForm({ status, isReadOnly, onSaved }: ProviderFormProps)
         />
       </FormSection>
       <ConnectionTest result={test.data} error={test.error} />
-    </SchemaForm>
+    </EditForm>
   )
 }

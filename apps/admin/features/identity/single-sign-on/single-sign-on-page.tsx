@@ -2,22 +2,12 @@
 
 import type { OidcStatus } from '@holdfast/api/contract/oidc'
 import { t } from '@lingui/core/macro'
-import {
-  Alert,
-  Button,
-  Card,
-  CardBody,
-  List,
-  ListItem,
-  PageSection,
-  Skeleton,
-  Stack,
-} from '@patternfly/react-core'
+import { Alert, Button, Card, CardBody, List, ListItem, PageSection, Stack } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { CopyableText } from '../../../components/copyable-text.tsx'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
-import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { PageHeader } from '../../../components/page/page-header.tsx'
 import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
@@ -32,7 +22,8 @@ function store(status: OidcStatus): void {
 
 export function SingleSignOnPage() {
   const mayChange = useAllowed()('oidc.set')
-  const { data: status, error, refetch } = useQuery(trpc.oidc.get.queryOptions())
+  const query = useQuery(trpc.oidc.get.queryOptions())
+  const status = query.data
   // The dialog keeps the version that it was opened with, so that the node detects a concurrent edit.
   const [removing, setRemoving] = useState<{ version: number } | null>(null)
   // Removal replaces the form, with its edits and its test result.
@@ -56,10 +47,7 @@ export function SingleSignOnPage() {
       />
       <PageSection>
         <Stack hasGutter className="hf-form-card">
-          <FailureAlert error={error} onRetry={() => void refetch()} />
-          {status === undefined && error === null && (
-            <Skeleton height="20rem" screenreaderText={t`Loading`} />
-          )}
+          <QueryState query={query} loading={t`Loading`} height="20rem" />
           {status && !mayChange && (
             <Alert
               variant="info"

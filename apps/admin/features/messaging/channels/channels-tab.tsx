@@ -4,7 +4,7 @@ import type { ChannelView } from '@holdfast/api/contract/channels'
 import { importRefusal, makeDefaultRefusal } from '@holdfast/api/contract/permissions/channels'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, ExpandableSection, Stack, StackItem, Switch, Title } from '@patternfly/react-core'
+import { Button, ExpandableSection, Stack, Switch } from '@patternfly/react-core'
 import { HashtagIcon } from '@patternfly/react-icons/dist/esm/icons/hashtag-icon'
 import { keepPreviousData, useMutation, useQuery } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
@@ -205,14 +205,7 @@ export function ChannelsTab({ frame }: { frame: (content: ReactNode, actions: Re
                 />
               </ExpandableSection>
               {channel.kind !== 'direct' && <ChannelMembers channel={channel} />}
-              {may('audit.search') && (
-                <StackItem>
-                  <Title headingLevel="h3" size="md">
-                    <Trans>History</Trans>
-                  </Title>
-                  <TargetHistory target={channel.id} />
-                </StackItem>
-              )}
+              {may('audit.search') && <TargetHistory target={channel.id} />}
             </>
           )}
         </Stack>

@@ -4,11 +4,11 @@ import { limits } from '@holdfast/api/contract/limits'
 import { joinRefusal } from '@holdfast/api/contract/permissions/channels'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Content, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
+import { Content } from '@patternfly/react-core'
 import { keepPreviousData, useMutation, useQuery } from '@tanstack/react-query'
 import * as z from 'zod'
 import { BusyButton } from '../../../components/busy-button.tsx'
-import { Dialog } from '../../../components/dialogs/dialog.tsx'
+import { ListDialog } from '../../../components/dialogs/list-dialog.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
@@ -75,51 +75,43 @@ export function JoinDialog({ onOpen, onClose }: StartProps & { onClose: () => vo
   )
   const rows = list.data?.rows.filter((row) => !row.joined && joinRefusal(row) === null)
   return (
-    <Dialog variant="medium" isOpen onClose={onClose} aria-labelledby="join-title">
-      <ModalHeader title={t`Join an open channel`} labelId="join-title" />
-      <ModalBody>
-        <Content component="p">
-          <Trans>Anyone can join these channels and read their earlier messages.</Trans>
-        </Content>
-        <FailureAlert error={join.error} />
-        <DataTable
-          label={t`Open channels`}
-          columns={[
-            ...openColumns,
-            {
-              key: 'join',
-              title: t`Join`,
-              isTitleHidden: true,
-              modifier: 'fitContent',
-              cell: (row) => (
-                <BusyButton
-                  size="sm"
-                  variant="secondary"
-                  aria-label={t`Join ${{ channel: row.title }}`}
-                  isDisabled={join.isPending}
-                  isBusy={join.isPending && join.variables.id === row.id}
-                  onClick={() => join.mutate({ id: row.id })}
-                >
-                  <Trans>Join</Trans>
-                </BusyButton>
-              ),
-            },
-          ]}
-          rows={rows}
-          rowKey={(row) => row.id}
-          error={list.error}
-          onRetry={() => void list.refetch()}
-          empty={{
-            title: t`No open channels to join`,
-            body: t`You have joined every open channel.`,
-          }}
-        />
-      </ModalBody>
-      <ModalFooter>
-        <Button variant="link" onClick={onClose}>
-          <Trans>Close</Trans>
-        </Button>
-      </ModalFooter>
-    </Dialog>
+    <ListDialog title={t`Join an open channel`} variant="medium" onClose={onClose}>
+      <Content component="p">
+        <Trans>Anyone can join these channels and read their earlier messages.</Trans>
+      </Content>
+      <FailureAlert error={join.error} />
+      <DataTable
+        label={t`Open channels`}
+        columns={[
+          ...openColumns,
+          {
+            key: 'join',
+            title: t`Join`,
+            isTitleHidden: true,
+            modifier: 'fitContent',
+            cell: (row) => (
+              <BusyButton
+                size="sm"
+                variant="secondary"
+                aria-label={t`Join ${{ channel: row.title }}`}
+                isDisabled={join.isPending}
+                isBusy={join.isPending && join.variables.id === row.id}
+                onClick={() => join.mutate({ id: row.id })}
+              >
+                <Trans>Join</Trans>
+              </BusyButton>
+            ),
+          },
+        ]}
+        rows={rows}
+        rowKey={(row) => row.id}
+        error={list.error}
+        onRetry={() => void list.refetch()}
+        empty={{
+          title: t`No open channels to join`,
+          body: t`You have joined every open channel.`,
+        }}
+      />
+    </ListDialog>
   )
 }

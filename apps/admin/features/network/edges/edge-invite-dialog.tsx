@@ -4,9 +4,10 @@ import { edgeInvitationMinutes, edgeInvite } from '@holdfast/api/contract/edges'
 import { limits } from '@holdfast/api/contract/limits'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, Button, Content, ModalBody, ModalFooter, ModalHeader, Stack } from '@patternfly/react-core'
+import { Alert, Button, Content, ModalBody, ModalFooter, Stack } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import { ChannelPicker } from '../../../components/channel-picker.tsx'
 import { Checklist } from '../../../components/checklist.tsx'
 import { CopyableText } from '../../../components/copyable-text.tsx'
 import { OnceDialog } from '../../../components/dialogs/dialog.tsx'
@@ -150,25 +151,10 @@ function GroupPicker({
   return <Checklist of={t`groups`} items={groups.data.rows} picked={picked} onChange={onChange} />
 }
 
-function ChannelPicker({
-  picked,
-  onChange,
-}: {
-  picked: readonly string[]
-  onChange: (picked: string[]) => void
-}) {
-  const channels = useQuery(trpc.channels.listAll.queryOptions({ limit: limits.listRows, archived: false }))
-  if (channels.data === undefined || channels.isError)
-    return <QueryState query={channels} loading={t`Loading the channels`} />
-  const items = channels.data.rows.map(({ id, title }) => ({ id, name: title }))
-  return <Checklist of={t`channels`} items={items} picked={picked} onChange={onChange} />
-}
-
 /** The code, which is shown once. */
 function Code({ made: { name, code }, onClose }: { made: Made; onClose: () => void }) {
   return (
-    <OnceDialog variant="medium" isOpen aria-labelledby="edge-title">
-      <ModalHeader title={t`Invite ${name}`} labelId="edge-title" />
+    <OnceDialog title={t`Invite ${name}`} variant="medium">
       <ModalBody>
         <Stack hasGutter>
           <Alert variant="warning" isInline component="h2" title={t`The code is shown only once`}>

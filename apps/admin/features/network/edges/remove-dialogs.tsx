@@ -5,12 +5,12 @@ import { type EdgeView, edgeRemove, type FormerEdgeView } from '@holdfast/api/co
 import { localTimeZone } from '@holdfast/api/contract/time-zone'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Content, TextInput } from '@patternfly/react-core'
+import { Content } from '@patternfly/react-core'
 import * as z from 'zod'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { CheckboxField } from '../../../components/forms/choice-field.tsx'
-import { CustomField } from '../../../components/forms/custom-field.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
+import { TextField } from '../../../components/forms/text-field.tsx'
 import { type FormField, useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api } from '../../../lib/api.ts'
@@ -33,20 +33,12 @@ const moment = (proposed: number) =>
 
 function SinceField({ field }: { field: FormField<string> }) {
   return (
-    <CustomField
+    <TextField
+      type="datetime-local"
       field={field}
       label={t`Lost since`}
       help={t`Messages sent through the node after this time are flagged, because their sender cannot be verified. The default is its last contact before it was disconnected.`}
-    >
-      {({ control, value, onChange }) => (
-        <TextInput
-          {...control}
-          type="datetime-local"
-          value={value}
-          onChange={(_event, text) => onChange(text)}
-        />
-      )}
-    </CustomField>
+    />
   )
 }
 

@@ -3,26 +3,24 @@
 import { certificateSetAcme, keyTypes } from '@holdfast/api/contract/certificate'
 import { t } from '@lingui/core/macro'
 import { Content } from '@patternfly/react-core'
-import * as z from 'zod'
 import { CertificateField } from '../../../components/forms/certificate-field.tsx'
 import { SelectField } from '../../../components/forms/choice-field.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { NumberField } from '../../../components/forms/number-field.tsx'
 import { PasswordField } from '../../../components/forms/password-field.tsx'
-import { optional, TextField } from '../../../components/forms/text-field.tsx'
+import { nullIfEmpty, optional, TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { api } from '../../../lib/api.ts'
 import { type DialogProps, KeyTypeField, NamesField, nameList, refreshCertificate } from './fields.tsx'
 import { useConfirmation } from './use-confirmation.tsx'
 
 const { shape } = certificateSetAcme
-const textOrNull = z.string().transform((text) => text.trim() || null)
 const schema = certificateSetAcme.omit({ edge: true, confirm: true }).extend({
   names: nameList.pipe(shape.names),
   httpPort: shape.httpPort.unwrap(),
-  ca: textOrNull.pipe(shape.ca.unwrap()),
-  email: textOrNull.pipe(shape.email.unwrap()),
-  eabKeyId: textOrNull.pipe(shape.eabKeyId.unwrap()),
+  ca: nullIfEmpty.pipe(shape.ca.unwrap()),
+  email: nullIfEmpty.pipe(shape.email.unwrap()),
+  eabKeyId: nullIfEmpty.pipe(shape.eabKeyId.unwrap()),
   eabHmacKey: optional(shape.eabHmacKey),
 })
 

@@ -3,22 +3,27 @@
 import { t } from '@lingui/core/macro'
 import { Button, Flex, Label } from '@patternfly/react-core'
 import { UploadIcon } from '@patternfly/react-icons/dist/esm/icons/upload-icon'
-import { useRef } from 'react'
-import { CustomField, type FieldProps } from '../../../components/forms/custom-field.tsx'
+import { CustomField, type FieldProps, useField } from '../../../components/forms/custom-field.tsx'
+import { useFilePicker } from '../../../components/hooks/use-file-picker.tsx'
 
 /** Collects files over several selections, because a certificate and its key are often in different folders. */
 export function FilesField(props: FieldProps<File[]>) {
-  const picker = useRef<HTMLInputElement>(null)
+  const { value, onChange } = useField(props.field).input
+  const add = (files: File[]) => {
+    const byName = new Map([...value, ...files].map((file) => [file.name, file]))
+    onChange([...byName.values()])
+  }
+  const picker = useFilePicker(add, { multiple: true })
   return (
     <CustomField {...props} role="group">
-      {({ control, value, onChange }) => (
+      {({ control }) => (
         <Flex gap={{ default: 'gapSm' }} alignItems={{ default: 'alignItemsCenter' }}>
           <Button
             ref={control.ref}
             aria-describedby={control['aria-describedby']}
             variant="secondary"
             icon={<UploadIcon />}
-            onClick={() => picker.current?.click()}
+            onClick={picker.open}
           >
             {t`Add files…`}
           </Button>
@@ -32,17 +37,7 @@ export function FilesField(props: FieldProps<File[]>) {
               {file.name}
             </Label>
           ))}
-          <input
-            ref={picker}
-            type="file"
-            multiple
-            hidden
-            onChange={({ target }) => {
-              const byName = new Map([...value, ...(target.files ?? [])].map((file) => [file.name, file]))
-              onChange([...byName.values()])
-              target.value = ''
-            }}
-          />
+          {picker.input}
         </Flex>
       )}
     </CustomField>

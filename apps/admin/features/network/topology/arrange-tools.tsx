@@ -10,11 +10,12 @@ import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Button, Content, Flex, FormGroup, TextInput } from '@patternfly/react-core'
 import { useMutation } from '@tanstack/react-query'
-import { type FormEvent, useRef } from 'react'
+import type { FormEvent } from 'react'
 import * as z from 'zod'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { useField } from '../../../components/forms/custom-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
+import { useFilePicker } from '../../../components/hooks/use-file-picker.tsx'
 import { api } from '../../../lib/api.ts'
 import { networkOf } from './layout.ts'
 import { planPicture } from './plan-picture.ts'
@@ -30,7 +31,6 @@ interface ArrangeToolsProps {
 
 /** Above the drawing while it is changed: the picture behind it, the names of the networks, and the end of it. */
 export function ArrangeTools({ view, draft, onChange, onEnd }: ArrangeToolsProps) {
-  const field = useRef<HTMLInputElement>(null)
   const form = useSchemaForm({
     schema,
     values: { version: draft.version, places: draft.places, networks: draft.networks },
@@ -58,6 +58,10 @@ export function ArrangeTools({ view, draft, onChange, onEnd }: ArrangeToolsProps
       await refreshTopology()
     },
   })
+  const picker = useFilePicker(([file]) => file && paint.mutate(file), {
+    'aria-label': t`Background image`,
+    accept: 'image/png,image/jpeg,image/webp,image/svg+xml',
+  })
   const networks = [...new Set(view.nodes.map((node) => networkOf(node, view.nodes)))].filter(Boolean)
   const isBusy = form.isPending || paint.isPending
   return (
@@ -72,12 +76,7 @@ export function ArrangeTools({ view, draft, onChange, onEnd }: ArrangeToolsProps
         <Button isLoading={form.isPending} isDisabled={isBusy} onClick={(event) => save(event, draft.places)}>
           <Trans>Save</Trans>
         </Button>
-        <Button
-          variant="secondary"
-          isLoading={paint.isPending}
-          isDisabled={isBusy}
-          onClick={() => field.current?.click()}
-        >
+        <Button variant="secondary" isLoading={paint.isPending} isDisabled={isBusy} onClick={picker.open}>
           {view.drawing.picture === null ? t`Choose image` : t`Replace image`}
         </Button>
         {view.drawing.picture !== null && (
@@ -92,19 +91,7 @@ export function ArrangeTools({ view, draft, onChange, onEnd }: ArrangeToolsProps
           <Trans>Cancel</Trans>
         </Button>
       </Flex>
-      <input
-        ref={field}
-        type="file"
-        hidden
-        aria-label={t`Background image`}
-        accept="image/png,image/jpeg,image/webp,image/svg+xml"
-        onChange={(event) => {
-          const [file] = event.target.files ?? []
-          if (file !== undefined) paint.mutate(file)
-          // The same file can be chosen again.
-          event.target.value = ''
-        }}
-      />
+      {picker.input}
       <FailureAlert error={form.error ?? paint.error} />
       <div className={css.networks}>
         {networks.map((network) => (

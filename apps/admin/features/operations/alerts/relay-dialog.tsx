@@ -8,12 +8,10 @@ import { CustomField } from '../../../components/forms/custom-field.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
 import { NumberField } from '../../../components/forms/number-field.tsx'
 import { PasswordInput } from '../../../components/forms/password-field.tsx'
-import { TextAreaField, TextField } from '../../../components/forms/text-field.tsx'
+import { nullIfEmpty, TextAreaField, TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { api } from '../../../lib/api.ts'
 import { useConfigVersion } from './use-config-version.ts'
-
-const nullIfEmpty = z.string().transform((text) => text.trim() || null)
 
 const schema = mailRelay.extend({
   ca: nullIfEmpty.pipe(mailRelay.shape.ca),

@@ -2,7 +2,7 @@
 
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, Stack, StackItem } from '@patternfly/react-core'
+import { Alert, Stack } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { QueryState } from '../../../components/failures/query-state.tsx'
 import { TitledCard } from '../../../components/page/titled-card.tsx'
@@ -41,11 +41,7 @@ export function BackupsTab() {
   )
   return (
     <Stack hasGutter>
-      {view.isDrill && (
-        <StackItem>
-          <DrillAlert />
-        </StackItem>
-      )}
+      {view.isDrill && <DrillAlert />}
       {!hasKey && (
         <Alert variant="warning" isInline title={t`Backups are not set up`}>
           <Trans>Backups are encrypted with a backup key, and the facility does not have one yet.</Trans>

@@ -13,7 +13,7 @@ import { t } from '@lingui/core/macro'
 import * as z from 'zod'
 import { CheckboxesField, RadioField, SelectField } from '../../../components/forms/choice-field.tsx'
 import { FormDialog } from '../../../components/forms/form-dialog.tsx'
-import { TextAreaField, TextField } from '../../../components/forms/text-field.tsx'
+import { nullIfEmpty, TextAreaField, TextField } from '../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { listText, wordsOf } from './list-text.ts'
 
@@ -49,7 +49,7 @@ const schema = z
     z.object({
       mode: shape.mode,
       addresses: listText(shape.addresses),
-      gateway: text.transform((typed) => typed.trim() || null).pipe(shape.gateway),
+      gateway: nullIfEmpty.pipe(shape.gateway),
       vlan: text.transform((typed) => (typed.trim() === '' ? null : Number(typed))).pipe(shape.vlan),
       dns: listText(shape.dns),
       routes: text.transform(routesOf).pipe(shape.routes),

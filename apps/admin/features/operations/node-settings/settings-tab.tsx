@@ -4,10 +4,10 @@ import { nodeSettingRefusal } from '@holdfast/api/contract/permissions/accounts'
 import { textOf } from '@holdfast/api/contract/text-fields'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, ExpandableSection, SearchInput, Skeleton, Stack, Switch, Title } from '@patternfly/react-core'
+import { Alert, ExpandableSection, SearchInput, Stack, Switch, Title } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { Link } from '../../../components/link.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
@@ -34,9 +34,8 @@ export function SettingsTab({ node }: { node: string }) {
   const [isChangedOnly, setChangedOnly] = useState(false)
   const [showsExpert, setShowsExpert] = useState(false)
   const [dialog, setDialog] = useState<{ kind: 'edit' | 'reset'; setting: LabelledSetting } | null>(null)
-  const failure = <FailureAlert error={config.error} onRetry={() => void config.refetch()} />
-  if (config.data === undefined)
-    return config.isError ? failure : <Skeleton height="16rem" screenreaderText={t`Loading`} />
+  const state = <QueryState query={config} loading={t`Loading`} height="16rem" />
+  if (config.data === undefined) return state
   const { fileError } = config.data
   const settings = withLabels(config.data.settings)
   const isFiltered = isChangedOnly || search.trim() !== ''
@@ -75,7 +74,7 @@ export function SettingsTab({ node }: { node: string }) {
   const ChangeDialog = dialog?.kind === 'reset' ? ResetDialog : SettingDialog
   return (
     <Stack hasGutter>
-      {failure}
+      {state}
       {fileError !== null && (
         <Alert variant="danger" isInline component="h2" title={t`The settings file is invalid`}>
           <RenderedText text={textOf(config.data, 'fileError')} />{' '}

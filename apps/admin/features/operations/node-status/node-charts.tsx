@@ -2,18 +2,10 @@
 
 import { type ChartRange, type ChartsView, chartRanges } from '@holdfast/api/contract/node-status'
 import { t } from '@lingui/core/macro'
-import {
-  Card,
-  CardBody,
-  Grid,
-  GridItem,
-  Skeleton,
-  ToggleGroup,
-  ToggleGroupItem,
-} from '@patternfly/react-core'
+import { Card, CardBody, Grid, GridItem, ToggleGroup, ToggleGroupItem } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { LiveChart, type LiveChartProps } from '../../../components/live-chart.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
@@ -84,9 +76,10 @@ const chartsOf = ({ series }: ChartsView): Omit<LiveChartProps, 'times'>[] => [
 /** The node's history over a chosen range. */
 export function NodeCharts({ node }: { node: string }) {
   const [range, setRange] = useState<ChartRange>('live')
-  const { data, error, refetch } = useQuery(
+  const query = useQuery(
     trpc.nodeStatus.charts.queryOptions({ node, range }, polling(ranges[range].refreshMs)),
   )
+  const { data } = query
   const times = data?.series.rssBytes.map((_, index) => data.from + index * data.stepMs) ?? []
   return (
     <Grid hasGutter>
@@ -104,11 +97,7 @@ export function NodeCharts({ node }: { node: string }) {
       </GridItem>
       {data === undefined ? (
         <GridItem>
-          {error === null ? (
-            <Skeleton height="24rem" screenreaderText={t`Loading the charts`} />
-          ) : (
-            <FailureAlert error={error} onRetry={() => void refetch()} />
-          )}
+          <QueryState query={query} loading={t`Loading the charts`} height="24rem" />
         </GridItem>
       ) : (
         chartsOf(data).map((chart) => (

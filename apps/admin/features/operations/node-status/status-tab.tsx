@@ -1,10 +1,10 @@
 'use client'
 
 import { t } from '@lingui/core/macro'
-import { Grid, GridItem, Skeleton } from '@patternfly/react-core'
+import { Grid, GridItem } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
-import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
+import { QueryState } from '../../../components/failures/query-state.tsx'
 import { TitledCard } from '../../../components/page/titled-card.tsx'
 import { trpc } from '../../../lib/api.ts'
 import { polling } from '../../../lib/connection/polling.ts'
@@ -18,12 +18,11 @@ const refreshMs = 5000
 export function StatusTab({ node }: { node: string }) {
   const query = useQuery(trpc.nodeStatus.get.queryOptions({ node }, polling(refreshMs)))
   const view = query.data
-  const failure = <FailureAlert error={query.error} onRetry={() => void query.refetch()} />
-  if (view === undefined)
-    return query.isError ? failure : <Skeleton height="16rem" screenreaderText={t`Loading the node status`} />
+  const state = <QueryState query={query} loading={t`Loading the node status`} height="16rem" />
+  if (view === undefined) return state
   return (
     <Grid hasGutter>
-      {query.isError && <GridItem>{failure}</GridItem>}
+      {query.isError && <GridItem>{state}</GridItem>}
       <FactCard title={t`Node`}>
         <NodeFacts view={view} />
       </FactCard>

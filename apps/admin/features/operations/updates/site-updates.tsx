@@ -3,7 +3,7 @@
 import { cancellableStates, type SiteView } from '@holdfast/api/contract/site-updates'
 import { sizeText } from '@holdfast/api/contract/size-text'
 import { t } from '@lingui/core/macro'
-import { Button, Flex, Stack, StackItem } from '@patternfly/react-core'
+import { Button, Flex, Stack } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
@@ -56,7 +56,7 @@ export function SiteUpdates() {
     { title: t`Cancel update…`, isDisabled: !canCancel(site), onClick: ask('cancel', [site]) },
   ]
   return (
-    <StackItem>
+    <>
       <TitledCard
         title={t`Edge nodes and relays`}
         description={
@@ -68,9 +68,7 @@ export function SiteUpdates() {
         <Stack hasGutter>
           {mayUpdate && (
             <>
-              <StackItem>
-                <SiteBundleUpload />
-              </StackItem>
+              <SiteBundleUpload />
               <Flex gap={{ default: 'gapSm' }}>
                 <Button isDisabled={!sites.some(canSend)} onClick={ask('send', sites.filter(canSend))}>
                   {t`Send to all sites…`}
@@ -95,7 +93,7 @@ export function SiteUpdates() {
         </Stack>
       </TitledCard>
       {question && <StepDialog {...question} bundle={bundle?.id ?? ''} onClose={() => setQuestion(null)} />}
-    </StackItem>
+    </>
   )
 }
 

@@ -2,8 +2,7 @@
 
 import type { UpdateEventView, UpdateStatusView } from '@holdfast/api/contract/updates'
 import { t } from '@lingui/core/macro'
-import { Trans } from '@lingui/react/macro'
-import { Alert, Card, CardBody, CardTitle, Stack } from '@patternfly/react-core'
+import { Alert, Stack } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { QueryState } from '../../../components/failures/query-state.tsx'
 import { HelpLink } from '../../../components/page/help-link.tsx'
@@ -69,34 +68,28 @@ export function UpdatesTab() {
   const isUnderWay = rollout?.state === 'running' || rollout?.state === 'stopping'
   return (
     <Stack hasGutter>
-      <Card className="hf-form-card">
-        <CardTitle component="h2">
-          Holdfast {version}
-          {slot && (
-            <p className="hf-subtle hf-lead">
-              <Trans>Running from slot {slot}.</Trans>
-            </p>
-          )}
-        </CardTitle>
-        <CardBody>
-          {!isUnderWay && <UpdateSteps status={status.data} isOffline={status.isError} />}
-          {isUnderWay ? (
-            <UpdateRollout rollout={rollout} mayStop={may('updates.stopRollout')} />
-          ) : !canInstall ? (
-            <Alert variant="info" isInline title={byOthers[kind].title}>
-              {byOthers[kind].body} <HelpLink section={byOthers[kind].help}>{t`Update steps`}</HelpLink>
-            </Alert>
-          ) : may('updates.install') ? (
-            <UpdateInstaller isRequested={requested} nodes={nodes} />
-          ) : (
-            <Alert
-              variant="info"
-              isInline
-              title={t`Only an owner, operator or installer can install updates.`}
-            />
-          )}
-        </CardBody>
-      </Card>
+      <TitledCard
+        title={`Holdfast ${version}`}
+        description={slot && t`Running from slot ${slot}.`}
+        className="hf-form-card"
+      >
+        {!isUnderWay && <UpdateSteps status={status.data} isOffline={status.isError} />}
+        {isUnderWay ? (
+          <UpdateRollout rollout={rollout} mayStop={may('updates.stopRollout')} />
+        ) : !canInstall ? (
+          <Alert variant="info" isInline title={byOthers[kind].title}>
+            {byOthers[kind].body} <HelpLink section={byOthers[kind].help}>{t`Update steps`}</HelpLink>
+          </Alert>
+        ) : may('updates.install') ? (
+          <UpdateInstaller isRequested={requested} nodes={nodes} />
+        ) : (
+          <Alert
+            variant="info"
+            isInline
+            title={t`Only an owner, operator or installer can install updates.`}
+          />
+        )}
+      </TitledCard>
       {rollout !== null && !isUnderWay && (
         <TitledCard title={t`Last cluster update`} className="hf-form-card">
           <UpdateRollout rollout={rollout} mayStop={false} />

@@ -22,21 +22,6 @@ export const peopleSchema = z
   .min(1, t`Choose at least one person.`)
   .max(dutyLimits.people)
 
-export function TimeField(props: FieldProps<string>) {
-  return (
-    <CustomField {...props}>
-      {({ control, value, onChange }) => (
-        <TextInput
-          {...control}
-          type="datetime-local"
-          value={value}
-          onChange={(_event, text) => onChange(text)}
-        />
-      )}
-    </CustomField>
-  )
-}
-
 interface PeopleFieldProps extends FieldProps<DutyPerson[]> {
   role: DutyRoleView
 }

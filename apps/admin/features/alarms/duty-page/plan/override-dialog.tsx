@@ -7,13 +7,14 @@ import { useState } from 'react'
 import * as z from 'zod'
 import { CheckboxField, SelectField } from '../../../../components/forms/choice-field.tsx'
 import { FormDialog } from '../../../../components/forms/form-dialog.tsx'
+import { TextField } from '../../../../components/forms/text-field.tsx'
 import { useSchemaForm } from '../../../../components/forms/use-schema-form.ts'
 import { api, trpc } from '../../../../lib/api.ts'
 import { nodeNow } from '../../../../lib/clock.ts'
 import { reloadDuty } from '../../../../live/duty/use-duty-roles.ts'
 import { dayMs, localDateTime } from '../../../../live/duty/zoned-time.ts'
 import { useSession } from '../../../../session/use-session.ts'
-import { PeopleField, peopleSchema, TimeField } from './fields.tsx'
+import { PeopleField, peopleSchema } from './fields.tsx'
 import css from './grid/grid.module.css'
 import { LivePreview } from './preview.tsx'
 
@@ -105,8 +106,13 @@ export function OverrideDialog({
         ]}
       />
       <div className={css.times}>
-        <TimeField field={form.field('from')} label={t`Start time`} help={role.timeZone} />
-        <TimeField field={form.field('until')} label={t`End time`} />
+        <TextField
+          type="datetime-local"
+          field={form.field('from')}
+          label={t`Start time`}
+          help={role.timeZone}
+        />
+        <TextField type="datetime-local" field={form.field('until')} label={t`End time`} />
       </div>
       {readings(form.watch('from'))?.second !== undefined && (
         <CheckboxField

@@ -3,10 +3,10 @@
 import type { ChannelDelivery } from '@holdfast/api/contract/alarm-health'
 import type { ProgramView } from '@holdfast/api/contract/tokens'
 import { t } from '@lingui/core/macro'
-import { Alert, Button, Icon, ModalBody, ModalFooter, ModalHeader, Spinner } from '@patternfly/react-core'
+import { Alert, Button, Icon, ModalBody, ModalFooter, Spinner } from '@patternfly/react-core'
 import { CheckCircleIcon } from '@patternfly/react-icons/dist/esm/icons/check-circle-icon'
 import { useQuery } from '@tanstack/react-query'
-import { useId, useState } from 'react'
+import { useState } from 'react'
 import { Dialog, OnceDialog } from '../../../../components/dialogs/dialog.tsx'
 import { FailureAlert } from '../../../../components/failures/failure-alert.tsx'
 import { trpc } from '../../../../lib/api.ts'
@@ -59,7 +59,6 @@ function statusOf(arrival: Arrival, rings: boolean, isWebhook: boolean): [title:
 
 /** Shows the equipment's settings, and waits until its alarm is stored in a channel. */
 export function TestStep({ route: { protocol, site }, program, created, onClose }: TestStepProps) {
-  const id = useId()
   const router = useRouter()
   const inputs = useInputs(site)
   const delivery = useQuery(
@@ -78,8 +77,11 @@ export function TestStep({ route: { protocol, site }, program, created, onClose 
   }
   const Frame = created?.url ? OnceDialog : Dialog
   return (
-    <Frame variant="medium" isOpen aria-labelledby={id} {...(!created?.url && { onClose: close })}>
-      <ModalHeader title={created ? t`Connect ${name}` : t`Test ${name}`} labelId={id} />
+    <Frame
+      title={created ? t`Connect ${name}` : t`Test ${name}`}
+      variant="medium"
+      {...(!created?.url && { onClose: close })}
+    >
       <ModalBody className={css.stack ?? ''}>
         {created && <Steps current={3} />}
         {created !== null && created.rulesError !== null && (

@@ -5,11 +5,11 @@ import type { SourceRulesView } from '@holdfast/api/contract/equipment'
 import { priorities } from '@holdfast/api/contract/names'
 import type { RuleAction } from '@holdfast/api/contract/source-rules'
 import { t } from '@lingui/core/macro'
-import { TextArea, TextInput } from '@patternfly/react-core'
-import { useId } from 'react'
+import { TextArea } from '@patternfly/react-core'
 import { CheckboxField, SelectField } from '../../../../components/forms/choice-field.tsx'
 import { CustomField } from '../../../../components/forms/custom-field.tsx'
 import { DurationField } from '../../../../components/forms/duration-field.tsx'
+import { TextField } from '../../../../components/forms/text-field.tsx'
 import type { FormField } from '../../../../components/forms/use-schema-form.ts'
 import { formatExactDuration } from '../../../../lib/format.ts'
 import css from '../source/source.module.css'
@@ -58,7 +58,6 @@ interface KeyFieldProps {
 
 /** The sender's key is only the placeholder: as a fixed key, it would merge the faults that the sender tells apart. */
 export function KeyField({ field, action, view, example }: KeyFieldProps) {
-  const listId = useId()
   const keys = new Set([
     ...view.rules.flatMap(({ key }) => key ?? []),
     ...Object.keys(example?.fields ?? {}).map((name) => `{${name}}`),
@@ -68,25 +67,13 @@ export function KeyField({ field, action, view, example }: KeyFieldProps) {
       ? t`An all-clear ends only the fault with the same key. Enter the key of the rule that rings, unless the sender has its own keys.`
       : t`An alarm key names one fault, such as pump-3. Reports with the same key belong to that fault, which stays active until it is cleared. ${{ example: '{host}' }} inserts a field. Leave it empty to use the sender’s key, or else the whole text.`
   return (
-    <CustomField field={field} label={t`Alarm key`} help={help}>
-      {({ control, value, onChange }) => (
-        <>
-          <TextInput
-            {...control}
-            value={value}
-            list={listId}
-            placeholder={example?.key ?? ''}
-            autoComplete="off"
-            onChange={(_event, text) => onChange(text)}
-          />
-          <datalist id={listId}>
-            {[...keys].map((key) => (
-              <option key={key} value={key} />
-            ))}
-          </datalist>
-        </>
-      )}
-    </CustomField>
+    <TextField
+      field={field}
+      label={t`Alarm key`}
+      help={help}
+      placeholder={example?.key ?? ''}
+      suggestions={[...keys]}
+    />
   )
 }
 

@@ -3,15 +3,7 @@
 import { type CarriedOut, type ClusterView, clusterAdd } from '@holdfast/api/contract/cluster'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import {
-  Button,
-  Content,
-  FormGroup,
-  ModalBody,
-  ModalFooter,
-  ModalHeader,
-  Radio,
-} from '@patternfly/react-core'
+import { Button, Content, FormGroup, ModalBody, ModalFooter, Radio } from '@patternfly/react-core'
 import { useState } from 'react'
 import * as z from 'zod'
 import { Dialog } from '../../../../components/dialogs/dialog.tsx'
@@ -140,8 +132,7 @@ interface AddedProps {
 
 function Added({ view, added, onClose }: AddedProps) {
   return (
-    <Dialog variant="medium" isOpen onClose={onClose} aria-labelledby="added-node-title">
-      <ModalHeader title={t`Add a node`} labelId="added-node-title" />
+    <Dialog title={t`Add a node`} variant="medium" onClose={onClose}>
       <ModalBody>
         <AddProgress view={view} name={added.nodeName} by={added.by} />
       </ModalBody>

@@ -3,9 +3,10 @@
 import type { CarriedOut, ClusterView } from '@holdfast/api/contract/cluster'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, Content, ProgressStep, ProgressStepper } from '@patternfly/react-core'
+import { Alert, Content } from '@patternfly/react-core'
 import { doneBy } from '../refresh.ts'
-import { joinStep, joinSteps, stepLabel } from './join-steps.ts'
+import { Steps } from '../steps.tsx'
+import { joinStep, joinSteps } from './join-steps.ts'
 
 /** The steps of a node that joins, live. */
 export function AddProgress({ view, name, by }: { view: ClusterView; name: string; by: CarriedOut }) {
@@ -13,21 +14,7 @@ export function AddProgress({ view, name, by }: { view: ClusterView; name: strin
   const isDone = at === joinSteps.length
   return (
     <>
-      <ProgressStepper isVertical aria-label={t`Join progress of ${name}`}>
-        {joinSteps.map((step, index) => (
-          <ProgressStep
-            key={step.title}
-            id={`join-${index}`}
-            titleId={`join-${index}-title`}
-            variant={index < at ? 'success' : index === at ? 'info' : 'pending'}
-            isCurrent={index === at}
-            description={step.text}
-            aria-label={stepLabel(step.title, index, at)}
-          >
-            {step.title}
-          </ProgressStep>
-        ))}
-      </ProgressStepper>
+      <Steps isVertical aria-label={t`Join progress of ${name}`} steps={joinSteps} at={at} />
       <div aria-live="polite" className="hf-gap-above">
         {isDone ? (
           <Alert variant="success" isInline title={t`${name} has joined the cluster`}>

@@ -111,7 +111,7 @@ function Invitation({ made, onClose }: { made: InvitationMade; onClose: () => vo
 }
 
 /** Counts down to the end of a code. */
-export function Expiry({ at }: { at: number }) {
+function Expiry({ at }: { at: number }) {
   const left = at - useNow()
   return (
     <span>

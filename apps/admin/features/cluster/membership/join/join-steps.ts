@@ -8,12 +8,6 @@ export const joinSteps = [
   { title: t`Voter`, text: t`The node is up to date and counts towards the quorum.` },
 ] as const
 
-/** The accessible name of step `index` in a progress stepper whose current step is `at`. */
-export function stepLabel(title: string, index: number, at: number): string {
-  if (index < at) return t`${title}: done`
-  return index === at ? t`${title}: in progress` : t`${title}: pending`
-}
-
 /** How far a node is on its way in: the step that is under way, from 0; `joinSteps.length` when it has arrived. */
 export function joinStep(view: ClusterView, name: string): number {
   const member = view.members.find((each) => each.name === name)

@@ -20,7 +20,7 @@ function stateOf({ subject, suspendedBySync, signedInAt }: IdentityView): string
 export function PersonIdentities({ personId }: { personId: string }) {
   const { data, error, refetch } = useQuery(trpc.identities.list.queryOptions({ personId }))
   return (
-    <DetailPart title={t`Linked identities`} isEmpty={null}>
+    <DetailPart title={t`Linked identities`}>
       <FailureAlert error={error} onRetry={() => void refetch()} />
       <List isPlain isBordered>
         {data?.map((identity) => (

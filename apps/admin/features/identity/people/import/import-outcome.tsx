@@ -5,7 +5,7 @@ import { passwordSheet } from '@holdfast/api/client/people-file'
 import type { RowReport } from '@holdfast/api/client/people-import/table'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Alert, Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
+import { Alert, Button, ModalBody, ModalFooter } from '@patternfly/react-core'
 import { DownloadIcon } from '@patternfly/react-icons/dist/esm/icons/download-icon'
 import { OnceDialog } from '../../../../components/dialogs/dialog.tsx'
 import { DataTable } from '../../../../components/tables/data-table.tsx'
@@ -44,8 +44,7 @@ export function ImportOutcome({
     ...skipped.map(({ line, why }) => ({ line, why: t`Skipped: ${{ why: translateText(why) }}` })),
   ]
   return (
-    <OnceDialog variant="medium" isOpen aria-labelledby="imported-title">
-      <ModalHeader title={t`Import people`} labelId="imported-title" />
+    <OnceDialog title={t`Import people`} variant="medium">
       <ModalBody>
         <Alert
           variant={refused.length === 0 ? 'success' : 'warning'}

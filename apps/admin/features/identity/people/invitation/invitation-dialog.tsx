@@ -2,7 +2,7 @@
 
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
-import { Button, Content, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
+import { Button, Content, ModalBody, ModalFooter } from '@patternfly/react-core'
 import { Dialog } from '../../../../components/dialogs/dialog.tsx'
 import type { Invitee } from './invitation-sheet.tsx'
 import { PrintInvitations } from './print-invitations.tsx'
@@ -16,8 +16,7 @@ interface InvitationDialogProps {
 
 export function InvitationDialog({ person, isLinked = false, onClose }: InvitationDialogProps) {
   return (
-    <Dialog variant="small" isOpen onClose={onClose} aria-labelledby="invitation-title">
-      <ModalHeader title={t`Invitation for ${{ name: person.displayName }}`} labelId="invitation-title" />
+    <Dialog title={t`Invitation for ${{ name: person.displayName }}`} variant="small" onClose={onClose}>
       <ModalBody>
         <Content component="p">
           <Trans>

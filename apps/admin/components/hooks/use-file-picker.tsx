@@ -4,7 +4,7 @@ import { type ComponentProps, useRef } from 'react'
 /** A hidden file input to render, and the function that opens it. The input must outlive the menu that opens it. */
 export function useFilePicker(
   onFiles: (files: File[]) => void,
-  options: Pick<ComponentProps<'input'>, 'accept' | 'capture' | 'multiple'>,
+  options: Pick<ComponentProps<'input'>, 'accept' | 'capture' | 'multiple' | 'aria-label'>,
 ) {
   const field = useRef<HTMLInputElement>(null)
   const input = (

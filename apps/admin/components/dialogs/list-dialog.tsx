@@ -1,8 +1,8 @@
 'use client'
 import { t } from '@lingui/core/macro'
-import { Button, ModalBody, ModalFooter, ModalHeader } from '@patternfly/react-core'
-import { type ReactNode, useId } from 'react'
-import { Dialog } from '../../../components/dialogs/dialog.tsx'
+import { Button, ModalBody, ModalFooter } from '@patternfly/react-core'
+import type { ReactNode } from 'react'
+import { Dialog } from './dialog.tsx'
 
 interface ListDialogProps {
   title: string
@@ -11,12 +11,10 @@ interface ListDialogProps {
   children: ReactNode
 }
 
-/** A dialog whose rows lead to further dialogs, and that has no action of its own. */
+/** A dialog whose rows have the actions, so that its only button closes it. */
 export function ListDialog({ title, variant, onClose, children }: ListDialogProps) {
-  const id = useId()
   return (
-    <Dialog variant={variant} isOpen onClose={onClose} aria-labelledby={id}>
-      <ModalHeader title={title} labelId={id} />
+    <Dialog title={title} variant={variant} onClose={onClose}>
       <ModalBody>{children}</ModalBody>
       <ModalFooter>
         <Button variant="link" onClick={onClose}>
