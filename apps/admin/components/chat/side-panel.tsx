@@ -12,8 +12,6 @@ interface SidePanelProps {
   title: string
   /** Buttons before the close button. */
   actions?: ReactNode
-  /** Stays below the scrolling content, such as a composer. */
-  footer?: ReactNode
   /** Takes the conversation's place, unless there is room for both. */
   isWide?: boolean
   onKeyDown?: (event: KeyboardEvent<HTMLElement>) => void
@@ -21,7 +19,7 @@ interface SidePanelProps {
 }
 
 /** The frame of a panel beside the conversation; on a phone it fills the screen. Escape closes it. */
-export function SidePanel({ title, actions, footer, isWide = false, onKeyDown, children }: SidePanelProps) {
+export function SidePanel({ title, actions, isWide = false, onKeyDown, children }: SidePanelProps) {
   const panel = useRef<HTMLElement>(null)
   const isPhone = useIsPhone()
   // Firefox 115 has no :has(), with which the layout could find this out by itself.
@@ -62,7 +60,6 @@ export function SidePanel({ title, actions, footer, isWide = false, onKeyDown, c
         {!isPhone && <IconButton label={t`Close panel`} icon={<TimesIcon />} onClick={closePanel} />}
       </header>
       <div className={css.panelBody}>{children}</div>
-      {footer}
     </section>
   )
 }
