@@ -10,6 +10,10 @@ test('the quick switcher starts a conversation, joins a channel and returns', as
   await addPerson(node, { displayName: 'Zoë Søndergaard' })
   const own = await addChannel(node, { members: [id] })
   const open = await addChannel(node, { kind: 'open', members: [] })
+  // A pointer that rests on the window would have the page load its further code at once.
+  await page.addInitScript(() =>
+    addEventListener('pointermove', (event) => event.stopImmediatePropagation(), true),
+  )
   await openChannel(page, node, own)
   const active = page.getByRole('option', { selected: true })
 

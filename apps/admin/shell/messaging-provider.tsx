@@ -22,6 +22,7 @@ import { Messaging } from '../live/messaging.ts'
 import { afterSessionCheck } from '../live/offline/offline-session.ts'
 import { useServiceWorker } from '../live/offline/service-worker.ts'
 import { type History, readHistory, StoredHistory } from '../live/offline/stored-history.ts'
+import { hasContent } from '../live/outbox/draft.ts'
 import { openOutbox } from '../live/outbox/open-outbox.ts'
 import { isAtRisk } from '../live/outbox/operation.ts'
 import { useIsOutboxDurable, useOutbox } from '../live/outbox/use-outbox.ts'
@@ -185,8 +186,11 @@ function Connection({
   useEffect(() => (isLive ? requestPersistence() : undefined), [isLive])
   const hasUnsent = useOutbox(({ operations }) => operations.some(isAtRisk))
   const isSending = useOutbox(({ operations }) => operations.some((each) => isAtRisk(each) && !each.failure))
+  const hasUnsavedDraft = useOutbox(
+    ({ drafts, status }) => status !== 'saved' && Object.values(drafts).some(hasContent),
+  )
   const isDurable = useIsOutboxDurable()
   // Without a connection, waiting would not help a stored operation.
-  useUnloadWarning((hasUnsent && !isDurable) || (isSending && isLive))
+  useUnloadWarning(hasUnsavedDraft || (hasUnsent && !isDurable) || (isSending && isLive))
   return null
 }

@@ -92,7 +92,6 @@ export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }
   const isOpen = !entry.deleted && !unsent?.failure
   const body = (
     <div className={isAlarm || unsent?.failure ? undefined : css.pending}>
-      {!isAlarm && <PriorityLabel priority={entry.priority} />}
       {entry.body !== fileNames(unsent?.attachments ?? files) && (
         <MessageBody text={text} data={unsent ? entry.data?.format && { format: 'markdown' } : entry.data} />
       )}
@@ -124,6 +123,7 @@ export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }
             {answered !== undefined && (
               <ReplyQuote channel={entry.channel} message={answered} onJump={actions.jump} />
             )}
+            {!isAlarm && <PriorityLabel priority={entry.priority} />}
             {unsent ? (
               <>
                 {body}
