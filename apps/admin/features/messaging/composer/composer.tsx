@@ -12,6 +12,7 @@ import { useIsPhone, useIsTouch } from '../../../components/hooks/use-media.ts'
 import { toneOf } from '../../../live/alarms/alarm.ts'
 import { typingMs } from '../../../live/live-state.ts'
 import type { Urgency } from '../../../live/outbox/draft.ts'
+import { useAfterFileChecks } from '../../files/attachments/use-checked-files.tsx'
 import { MessageQuote } from '../messages/quote.tsx'
 import { useAlarmSlots } from '../slots/alarm-slots.ts'
 import css from './composer.module.css'
@@ -87,11 +88,11 @@ export function Composer(props: ComposerProps) {
   const hasFiles = props.attached !== null && mode.kind !== 'edit'
   const maySend = (text.trim() !== '' || props.hasContent) && !isTooLong && props.obstacle === undefined
 
-  const send = () => {
+  const send = useAfterFileChecks(() => {
     if (!maySend) return
     props.onSend(text)
     inputRef.current?.focus()
-  }
+  })
   const onKeyDown = (event: KeyboardEvent<HTMLTextAreaElement>) => {
     // While an input method composes a character, Enter and the arrows belong to it.
     if (isInputMethodKey(event.nativeEvent)) return
