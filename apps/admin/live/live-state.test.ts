@@ -179,3 +179,9 @@ test('an operation that the edge node announces twice is listed once', () => {
   const state = onPending(onPending(ready(), { t: 'pending', ...about }), { t: 'pending', ...about })
   expect(state.waiting.get(id)).toHaveLength(1)
 })
+
+test('regression: an operation that precedes the edge node’s list is shown in its place', () => {
+  const queued = (at: number) => ({ ...entry(5, 'ana'), t: 'pending', id: `m${at}`, at }) as const
+  const state = [3, 1, 2, 3].map(queued).reduce(onPending, initialState(0))
+  expect(state.waiting.get(id)?.map(({ at }) => at)).toEqual([1, 2, 3])
+})

@@ -137,7 +137,11 @@ export function onPending(state: LiveState, entry: WaitingMessage): LiveState {
   const queue = state.waiting.get(channel) ?? noneWaiting
   // A resent operation keeps its place in the queue.
   if (queue.some((known) => !known.unsent && isSameMessage(known, entry))) return state
-  return { ...state, waiting: withValue(state.waiting, channel, [...queue, entry]) }
+  // One that is queued while the page connects can precede the node's list.
+  const later =
+    state.link.state === 'live' ? -1 : queue.findIndex(({ at, unsent }) => !unsent && at > entry.at)
+  const next = queue.toSpliced(later === -1 ? queue.length : later, 0, entry)
+  return { ...state, waiting: withValue(state.waiting, channel, next) }
 }
 
 /** For a channel without any: always the same, so that nothing draws again for it. */
