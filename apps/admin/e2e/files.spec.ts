@@ -178,6 +178,7 @@ test('a message waits for its files, and so do later ones until the sender lets 
   await box.fill('Never mind')
   await box.press('Enter')
   await ana.page.getByRole('button', { name: 'Cancel' }).click()
+  await ana.page.getByRole('dialog').getByRole('button', { name: 'Withdraw' }).click()
   await expect(ana.page.getByText('Never mind')).toHaveCount(0)
 })
 
@@ -274,7 +275,7 @@ test('why a file is not taken stands beside it, and it can be tried again', { ta
     await page.reload()
     await page.getByRole('button', { name: 'Review' }).click()
     const list = page.getByRole('list', { name: 'Not sent' })
-    await expect(list).toContainText(/The valve is closed\s*pump\.dat.*channel/)
+    await expect(list).toContainText(/The valve is closed.*pump\.dat.*channel/)
     await expectAccessible(page)
     await list.getByRole('button', { name: 'Discard' }).click()
     await expect.poll(() => storedChunks(page)).toBe(0)
@@ -299,7 +300,7 @@ test('a photo goes without its place, is small in the talk and whole in the view
     buffer: Buffer.from('<b>14:02</b> Druck fällt', 'latin1'),
   }
   await attach(ana.page, [photo, notes, { name: 'noise.wav', mimeType: 'audio/wav', buffer: silence() }])
-  await expect(attached(ana.page)).toContainText('Sent without location or other metadata.')
+  await expect(attached(ana.page)).toContainText('Any location and other metadata are removed.')
   await ana.page.getByRole('textbox', { name: `Message ${channel.name}` }).fill('The fault')
   await send(ana.page)
 
@@ -340,7 +341,7 @@ test('a photo goes without its place, is small in the talk and whole in the view
 
   await attach(ana.page, [photo])
   await ana.page.getByRole('button', { name: 'Send the original' }).click()
-  await expect(attached(ana.page)).toContainText('Sent with any location and other metadata.')
+  await expect(attached(ana.page)).toContainText('Its location and other metadata are kept.')
   await send(ana.page)
   await expect(ben.page.locator('article')).toHaveCount(2)
   const second = ben.page.locator('article').last().getByRole('button', { name: 'Show pump.jpg' })

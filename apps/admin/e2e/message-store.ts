@@ -19,7 +19,7 @@ export async function readStore(part: 'rows' | 'chunks' = 'rows') {
   const [messages, outbox] = [await read('holdfast-messages'), await read('holdfast-outbox')]
   if (part === 'chunks') return String(outbox.filter(({ key }) => key[1] === 'content').length)
   const rows = messages.map(({ row }) => row)
-  const secret = rows.find((row) => 'secret' in row)?.secret
+  const secret = (await read('holdfast-outbox-key'))[0]?.row
   if (secret === undefined) return JSON.stringify(rows)
   const bytes = (text?: string) => new TextEncoder().encode(text)
   const digest = await crypto.subtle.digest('SHA-256', bytes(secret))

@@ -201,7 +201,7 @@ test('an unsent message is sent when the store opens after the chat has started'
   await next.addInitScript(() => {
     const open = indexedDB.open.bind(indexedDB)
     indexedDB.open = (name, version) => {
-      if (name === 'holdfast-messages' && !('isUnlocked' in window)) throw new Error('locked')
+      if (name.startsWith('holdfast-outbox') && !('isUnlocked' in window)) throw new Error('locked')
       return open(name, version)
     }
   })
@@ -334,6 +334,26 @@ test('the stored copy follows deletions, membership, policy, expiry and revocati
     await signIn(context, node, ana)
     await openChannel(page, node, pumps)
     await expect(message(page, 'Written before the new limit')).toHaveCount(1)
+  })
+
+  await test.step('an ended session keeps them too, and the sign-in page says so', async () => {
+    await node.stop()
+    await queue(page, pumps, 'Written before the new password')
+    await expect.poll(() => stored(page)).toContain('Written before the new password')
+    await page.close()
+    await node.start()
+    await asOwner(node, (call) => call('people.endSessions', { id: ana.id }))
+    for (const _ of ['first start', 'second start']) {
+      page = await context.newPage()
+      await page.goto(`${node.url}/messages`)
+      await expect(page.getByText('1 message or change was not sent')).toBeVisible()
+      await expect.poll(() => stored(page)).not.toContain('Pump 3 is down.')
+      await page.close()
+    }
+    await signIn(context, node, ana)
+    page = await context.newPage()
+    await openChannel(page, node, pumps)
+    await expect(message(page, 'Written before the new password')).toHaveCount(1)
   })
 
   await test.step('a full store is reported and loses nothing', async () => {

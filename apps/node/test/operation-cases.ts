@@ -16,6 +16,7 @@ const constrained: Record<string, fc.Arbitrary<unknown>> = {
   shown: fc.stringMatching(/^[!-~]{1,20}$/),
   // With another age, the result would depend on the speed of each path.
   ageMs: fc.constant(0),
+  seen: fc.constant(1_000_000),
   emoji: fc.constantFrom('👍', '🚒'),
   body: fc.string({ unit: 'grapheme', maxLength: 40 }).map((text) => `**>5 mg** @bo ${text}`),
   ...{ role: reference, holder: reference, person: reference, source: reference, silence: reference },

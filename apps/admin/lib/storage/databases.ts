@@ -4,6 +4,7 @@ import { type BrowserStore, inStore, openStore } from '@holdfast/api/client/brow
 const databases = {
   messages: { database: 'holdfast-messages', store: 'rows' },
   outbox: { database: 'holdfast-outbox', store: 'rows' },
+  outboxKey: { database: 'holdfast-outbox-key', store: 'rows' },
   /** Only `live/outbox/upgrade.ts` reads it. */
   uploads: { database: 'holdfast-uploads', store: 'uploads' },
   tabKey: { database: 'holdfast-tab-key', store: 'key' },

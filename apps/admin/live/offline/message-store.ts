@@ -1,14 +1,14 @@
-/** The IndexedDB database of recent messages, open alarms and the outbox's key. Keys are `[person, kind, id]`. */
+/** The IndexedDB database of recent messages and open alarms. Keys are `[person, kind, id]`. */
 import { createStore, type StoreApi, useStore } from 'zustand'
 import { transact } from '../../lib/storage/databases.ts'
 import { mayStore } from './stored-session.ts'
 
 /** Only `outbox/upgrade.ts` reads the last 3. */
-export type Kind = 'history' | 'alarms' | 'secret' | 'send' | 'draft' | 'answer'
+export type Kind = 'history' | 'alarms' | 'send' | 'draft' | 'answer'
 /** `off`: policy forbids storage, or nobody is signed in. `failed`: the browser's storage is full or unavailable. */
 export type StoreStatus = 'on' | 'off' | 'failed'
 
-type Part = Kind | 'session' | 'outbox'
+type Part = Kind | 'session' | 'outbox' | 'secret'
 
 const failures = new Set<Part>()
 let isEnabled = false

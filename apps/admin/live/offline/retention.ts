@@ -4,8 +4,8 @@
  * | Event | History, open alarms and alarm templates | The outbox |
  * |---|---|---|
  * | sign-out, another person's sign-in | deleted | deleted |
- * | revocation, suspension, a role that does not chat | deleted | ends with the open tabs |
- * | the session expires, also by a restore or a shorter lifetime | deleted | kept for the same person |
+ * | the device is revoked, or the role does not chat | deleted | ends with the open tabs |
+ * | the session expires or is ended, as by a new password or a suspension | deleted | kept for the same person |
  * | policy forbids storage | deleted | ends with the open tabs |
  */
 
@@ -34,7 +34,7 @@ function stopStoring(): void {
 export function removeStoredMessages(): void {
   if (storedSession() === null) return
   stopStoring()
-  for (const name of ['messages', 'uploads'] as const) void deleteDatabase(name)
+  for (const name of ['messages', 'uploads', 'outboxKey'] as const) void deleteDatabase(name)
 }
 
 export function removeEverything(): Promise<void> {
@@ -79,14 +79,14 @@ function hasExpired({ until, times }: StoredSession, cutoffs: SessionCutoffs | u
   return times.createdAt <= cutoffs.createdBefore || times.usedAt <= cutoffs.usedBefore
 }
 
-/** A session that has not provably expired counts as revoked. */
+/** A session that has not provably expired counts as revoked, and its history must leave the browser's log files too. */
 export function onSessionRefused(_reason: string, cutoffs?: SessionCutoffs): void {
   wipePictures()
   const stored = storedSession()
   if (stored === null || stored.me === null) return
+  expire(stored)
   // A session opened at an edge node during an outage ends by design when the link is restored.
-  if (hasExpired(stored, cutoffs) || stored.me.accountRole !== undefined) expire(stored)
-  else removeStoredMessages()
+  if (!hasExpired(stored, cutoffs) && stored.me.accountRole === undefined) void deleteDatabase('messages')
 }
 
 /** Deletes the history if the session's lifetime has passed. @returns whether it has just done so */

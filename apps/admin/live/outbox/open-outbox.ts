@@ -1,11 +1,13 @@
 /**
  * The outbox's key decides how long it lasts. Every open tab has a copy, which survives a reload. While policy allows storage,
- * the message store has one too, so that the outbox survives the last tab. `offline/retention.ts` deletes that copy.
+ * a database has one too, so that the outbox survives the last tab. `offline/retention.ts` deletes that copy.
  */
+import { transact } from '../../lib/storage/databases.ts'
 import { SharedTable } from '../../lib/storage/shared-table.ts'
 import { openTabStore } from '../../lib/storage/tab-store.ts'
 import { hasFormerOutbox } from '../../lib/storage/upgrade.ts'
-import { noteWrite, readRows, removeHistory, storeStatus, writeRows } from '../offline/message-store.ts'
+import { noteWrite, removeHistory, storeStatus } from '../offline/message-store.ts'
+import { mayStore } from '../offline/stored-session.ts'
 import { Outbox } from './outbox.ts'
 
 const tabItem = 'holdfast-outbox-secret'
@@ -16,14 +18,11 @@ function loadSecret(person: string, closed: Promise<void>): Promise<string> {
   const choose = async (): Promise<string> => {
     const [{ held = [] }, stored, tab] = await Promise.all([
       navigator.locks.query(),
-      readRows<{ secret: string }>(person, 'secret'),
+      transact<string | undefined>('outboxKey', 'readonly', (rows) => rows.get(person)),
       openTabStore(person),
     ])
     const shared = held.find(({ name }) => name?.startsWith(prefix))?.name?.slice(prefix.length)
-    const known = shared ?? stored?.[0]?.secret ?? tab.read(tabItem)
-    // A new secret would make the stored outbox unreadable.
-    if (known === null && stored === null) throw new Error('The message store cannot be read.')
-    const secret = known ?? crypto.randomUUID() + crypto.randomUUID()
+    const secret = shared ?? stored ?? tab.read(tabItem) ?? crypto.randomUUID() + crypto.randomUUID()
     tab.write(tabItem, secret)
     await new Promise<void>((granted) => {
       void navigator.locks.request(prefix + secret, { mode: 'shared' }, () => {
@@ -34,6 +33,18 @@ function loadSecret(person: string, closed: Promise<void>): Promise<string> {
     return secret
   }
   return navigator.locks.request('holdfast-outbox-choice', choose).then((secret) => secret)
+}
+
+async function storeSecret(person: string, secret: string): Promise<void> {
+  if (!mayStore(person)) return
+  // A sign-out in another tab may have come while the database was opening.
+  const put = (rows: IDBObjectStore): IDBRequest =>
+    mayStore(person) ? rows.put(secret, person) : rows.count()
+  const isStored = await transact('outboxKey', 'readwrite', put).then(
+    () => true,
+    () => false,
+  )
+  noteWrite('secret', isStored)
 }
 
 let current: { outbox: Outbox; close: () => void } | null = null
@@ -47,7 +58,7 @@ export function openOutbox(person: string): Outbox {
   const { promise: closed, resolve: close } = Promise.withResolvers<void>()
   const loadKey = async (): Promise<CryptoKey> => {
     const secret = await loadSecret(person, closed)
-    const keep = () => void writeRows(person, 'secret', [['outbox', { secret }]])
+    const keep = () => void storeSecret(person, secret)
     keep()
     void closed.then(storeStatus.subscribe((status) => status === 'on' && keep()))
     const digest = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(secret))

@@ -38,8 +38,8 @@ export interface StoredOperation {
   isUrgent?: boolean | undefined
   /** The page made it, and the user need not know if it fails. */
   isAutomatic?: boolean | undefined
-  /** The sender has let later operations pass its upload. */
-  isPassed?: boolean | undefined
+  /** The sender has let it pass the files of earlier messages. */
+  isPassing?: boolean | undefined
   /** An edge node has queued it. */
   isAtSite?: boolean | undefined
   /** Why the nodes do not take it for now. */

@@ -1,7 +1,7 @@
 /** Everything that the user has written and no node has yet: operations, drafts and their attachments, in the table that all tabs share. */
 import { createMessageIds } from '@holdfast/api/client/message-id'
 import type { NewOperation } from '@holdfast/api/client/outbox'
-import { type Identified, refOf, targetFields } from '@holdfast/api/client/queued'
+import { type Identified, isSameMessage, refOf, targetFields } from '@holdfast/api/client/queued'
 import { fileNames, plainFileName, plainMediaType } from '@holdfast/api/contract/file-name'
 import { mediaTypeOf } from '@holdfast/api/contract/file-types'
 import { replaceEqualDeep } from '@tanstack/react-query'
@@ -103,6 +103,30 @@ export class Outbox {
     this.add(operation, { target: { from, id }, ...details })
   }
 
+  /**
+   * Replaces the text of a message and of its queued edits. An unsent message leaves with the new text. The edit still follows it,
+   * in case the node has the earlier text already.
+   */
+  edit(message: Message, edit: Omit<Extract<Change, { t: 'edit' }>, 't'>, details?: Details): void {
+    for (const { frame } of this.#editsOf(message)) this.remove(frame.id)
+    const unsent = message.from === this.person ? this.find(message.id) : undefined
+    const isUnsent = unsent?.frame.t === 'send' && !unsent.isAtSite && !unsent.frame.forward
+    if (isUnsent) this.update(message.id, { frame: { ...unsent.frame, body: edit.body } as OutboxFrame })
+    this.change(message, { t: 'edit', ...edit, ...(unsent && { seen: undefined }) }, isUnsent ? {} : details)
+  }
+
+  #editsOf(message: Identified): UnsentOperation[] {
+    return this.state.operations.filter(
+      ({ frame, target }) => frame.t === 'edit' && target !== undefined && isSameMessage(target, message),
+    )
+  }
+
+  /** Drops the queued edit of a message that a node has taken with that very text. */
+  settleEdit(message: Identified & { body: string }): void {
+    for (const { frame } of this.#editsOf(message))
+      if (frame.queued && 'body' in frame && frame.body === message.body) this.remove(frame.id)
+  }
+
   update(id: string, fields: Partial<StoredOperation>): void {
     this.#table.update(`operation ${id}`, fields)
   }
@@ -111,15 +135,21 @@ export class Outbox {
   retry(id: string): void {
     this.actedAt = performance.now()
     for (const { key } of this.find(id)?.attachments ?? []) this.updateAttachment(key, { failure: null })
+    const frame = this.find(id)?.frame
+    // The user has been told of the other edit.
+    if (frame?.t === 'edit') this.update(id, { frame: { ...frame, seen: undefined } })
     this.update(id, { failure: undefined, delay: undefined, isSpooled: undefined, isAtSite: undefined })
   }
 
-  /** Lets an operation pass the files of all earlier messages in its conversation. */
-  letPass({ frame: later }: StoredOperation): void {
+  /** Lets a message pass the files of earlier ones in its conversation. The texts between them go with it, in order. */
+  letPass(id: string): void {
     this.actedAt = performance.now()
-    for (const { frame, attachments } of this.state.operations)
-      if (frame.channel === later.channel && frame.id < later.id && attachments.length > 0)
-        this.update(frame.id, { isPassed: true })
+    const channel = this.find(id)?.frame.channel
+    for (const { frame, attachments, turn } of this.state.operations) {
+      const isBetween =
+        frame.channel === channel && frame.id < id && turn === 'held' && attachments.length === 0
+      if (frame.id === id || (isBetween && !frame.queued)) this.update(frame.id, { isPassing: true })
+    }
   }
 
   /** Takes an operation and its attachments out of the outbox. */
@@ -133,8 +163,12 @@ export class Outbox {
   }
 
   /** Removes the operations that these entries show to be stored. */
-  settle(entries: readonly Identified[]): void {
-    for (const { from, id } of entries) if (from === this.person) this.remove(id)
+  settle(entries: readonly (Identified & { body: string })[]): void {
+    for (const entry of entries) {
+      if (entry.from !== this.person) continue
+      this.settleEdit(entry)
+      this.remove(entry.id)
+    }
   }
 
   /** Removes an acknowledged operation, and keeps showing it until its entry settles it. */

@@ -89,21 +89,47 @@ test('an alarm and an answer pass an upload, and follow the texts that are ready
   expect(bodies()).toEqual(['1', '2', 'fire', 'acknowledge'])
 })
 
-test('the sender lets messages pass an upload, but a change to it stays behind it', async () => {
-  const { send, outbox, bodies, turns, answer, upload } = await tab()
+test('a message passes an upload with the texts before it, and later ones still wait', async () => {
+  const { send, outbox, bodies, turns, answer } = await tab()
   const video = send('video', {}, true)
-  outbox.change(video, { t: 'edit', body: 'the video' })
-  const text = send('text')
-  expect(turns()).toEqual(['uploading', 'held', 'held'])
-  outbox.letPass(outbox.find(text.id))
+  outbox.change(video, { t: 'react', emoji: '👍' })
+  const texts = ['1', '2', '3'].map((body) => send(body))
+  expect(turns()).toEqual(['uploading', 'held', 'held', 'held', 'held'])
+  outbox.letPass(texts[1].id)
   await setImmediate()
-  expect(bodies()).toEqual(['text'])
-  await answer()
-  await upload(video)
-  expect(bodies()).toEqual(['video'])
-  await answer()
-  expect(bodies()).toEqual(['the video'])
+  for (const body of ['1', '2']) {
+    expect(bodies()).toEqual([body])
+    await answer()
+  }
+  expect([bodies(), turns()]).toEqual([[], ['uploading', 'held', 'held']])
 })
+
+test('regression: a correction or deletion of another message does not wait for an upload', async () => {
+  const { send, outbox, bodies, answer } = await tab()
+  send('video', {}, true)
+  outbox.edit({ channel: 'c', from: 'me', id: 'a', seq: 1 }, { body: '5 mg' })
+  outbox.change({ channel: 'c', from: 'me', id: 'b', seq: 2 }, { t: 'delete' })
+  await setImmediate()
+  expect(bodies()).toEqual(['5 mg'])
+  await answer()
+  expect(bodies()).toEqual(['delete'])
+})
+
+test.each([
+  ['5 mg', []],
+  ['50 mg', ['5 mg']],
+])(
+  'regression: a queued message leaves corrected, and is edited only if the node has %s',
+  async (body, edits) => {
+    const { send, outbox, bodies, become, emit } = await tab('waiting')
+    const message = send('50 mg')
+    outbox.edit(message, { body: '5 mg' })
+    await become({ state: 'live' })
+    expect(bodies()).toEqual(['5 mg'])
+    await emit('entry', { ...message, seq: 1, body })
+    expect(bodies()).toEqual(edits)
+  },
+)
 
 test('regression: a refused file fails its message, which keeps its caption and holds nothing', async () => {
   const { send, outbox, bodies, turns, answer } = await tab()

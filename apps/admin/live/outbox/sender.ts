@@ -17,13 +17,15 @@ const takeOverMs = 3_000
 
 export type SenderClient = Pick<Client, 'on' | 'perform' | 'state' | 'branch'>
 
-const fileIds = ({ attachments }: UnsentOperation): string => attachments.map(({ id }) => id).join()
+/** An edit changes the text of an unsent message, and a failover the IDs of its files. */
+const contentOf = ({ frame, attachments }: UnsentOperation): string =>
+  [...attachments.map(({ id }) => id), 'body' in frame && frame.body].join()
 
 export class Sender {
   readonly #client: SenderClient
   readonly #outbox: Outbox
   /** The operations that the client has, by ID. */
-  readonly #given = new Map<string, { files: string; cancel: AbortController }>()
+  readonly #given = new Map<string, { content: string; cancel: AbortController }>()
   /** Messages whose files were uploaded again after the node had dropped them. */
   readonly #reuploaded = new Set<string>()
   /** The node's timeline, and since when this tab has known it. */
@@ -63,10 +65,9 @@ export class Sender {
   #look(isTakingOver = false): void {
     if (this.#isStopped) return
     const { operations, isLoaded } = this.#outbox.state
-    for (const [id, { files, cancel }] of this.#given) {
+    for (const [id, { content, cancel }] of this.#given) {
       const operation = this.#outbox.find(id)
-      // After a failover, its files are uploaded again and get other IDs.
-      if (operation && operation.turn !== 'failed' && fileIds(operation) === files) continue
+      if (operation && operation.turn !== 'failed' && contentOf(operation) === content) continue
       this.#given.delete(id)
       cancel.abort()
     }
@@ -98,7 +99,7 @@ export class Sender {
     const outbox = this.#outbox
     const { id } = operation.frame
     const cancel = new AbortController()
-    this.#given.set(id, { files: fileIds(operation), cancel })
+    this.#given.set(id, { content: contentOf(operation), cancel })
     const onDelayed = ({ message, text, spooled }: Refusal) => {
       const fields = { delay: renderNodeText(text ?? message), isSpooled: spooled === true }
       const known = outbox.find(id)
@@ -138,6 +139,7 @@ export class Sender {
   #queuedAtSite(pending: PendingFrame): void {
     const operation = pending.from === this.#outbox.person ? this.#outbox.find(pending.id) : undefined
     if (operation === undefined) return
+    this.#outbox.settleEdit(pending)
     // A message stays, so that it is shown without a connection too. The node lists a refused one as undelivered.
     if (operation.frame.t === 'send' && !hasEnded(pending)) {
       if (!operation.isAtSite) this.#outbox.update(pending.id, { isAtSite: true })

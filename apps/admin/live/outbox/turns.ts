@@ -2,9 +2,9 @@
  * The order in which the outbox is sent.
  *
  * 1. A conversation has 1 operation on its way at a time, so no retry, failover or second tab can change their order.
- * 2. A message whose files are not at the node holds the later operations, until the sender lets them pass.
+ * 2. A message whose files are not at the node holds the later messages, except those that the sender lets pass. It holds no change to another message.
  * 3. An urgent operation waits for nothing. The earlier ones that are ready leave just before it.
- * 4. An operation on a queued message never passes that message. An alarm that answers it does, and loses its quote.
+ * 4. An operation on a queued message never passes that message. A reply that passes its files does, and loses its quote.
  * 5. A failed operation, and one that an edge node has queued, hold nothing.
  */
 import { isUrgent, type Turn, type UnsentOperation } from './operation.ts'
@@ -17,28 +17,31 @@ function laneOf({ frame, target }: Unplaced): string {
   return frame.t === 'prefer' ? `${frame.channel} prefer` : frame.channel
 }
 
+const passesFiles = (operation: Unplaced): boolean =>
+  operation.frame.t !== 'send' || operation.isPassing === true || isUrgent(operation)
+
 function placeLane(lane: readonly Unplaced[], turns: Map<Unplaced, Turn>): void {
   const line: Unplaced[] = []
   const behind = new Set<string | undefined>()
-  let isHeld = false
+  let hasUpload = false
   for (const operation of lane) {
-    const { frame, attachments, isPassed } = operation
+    const { frame, attachments } = operation
     const isUploading = attachments.some(({ id }) => id === null)
-    const needsTarget = behind.has(frame.queued?.id) && !(frame.t === 'send' && isUrgent(operation))
-    if (isUploading || needsTarget || (isHeld && !isUrgent(operation))) {
-      turns.set(operation, isUploading ? 'uploading' : 'held')
-      behind.add(frame.id)
-      isHeld ||= isUploading && !isPassed
-    } else line.push(operation)
-    // Copying its files to other nodes can take minutes too.
-    if (attachments.length > 0) behind.add(frame.id)
+    const needsTarget = behind.has(frame.queued?.id) && !(frame.t === 'send' && passesFiles(operation))
+    const isHeld = needsTarget || (hasUpload && !passesFiles(operation))
+    if (isHeld || isUploading) turns.set(operation, isHeld ? 'held' : 'uploading')
+    else line.push(operation)
+    hasUpload ||= isUploading
+    if (isHeld || attachments.length > 0) behind.add(frame.id)
   }
-  const first = line.findIndex(({ isPassed }) => !isPassed)
   const lastUrgent = line.findLastIndex((each) => each.frame.t !== 'acknowledge' && isUrgent(each))
-  const lastDue = first === -1 ? line.length : Math.max(first, lastUrgent)
-  const waitsForFiles = (line[first]?.attachments.length ?? 0) > 0
-  for (const [index, operation] of line.entries())
-    turns.set(operation, index <= lastDue ? 'due' : waitsForFiles ? 'held' : 'next')
+  // Copying files to other nodes can take minutes too.
+  const isCopying = (line[0]?.attachments.length ?? 0) > 0
+  const firstPassing = isCopying ? line.slice(1).find(passesFiles) : undefined
+  for (const [index, operation] of line.entries()) {
+    const isDue = index <= Math.max(0, lastUrgent) || operation === firstPassing
+    turns.set(operation, isDue ? 'due' : isCopying && !passesFiles(operation) ? 'held' : 'next')
+  }
 }
 
 /** @param operations in the order of writing */

@@ -13,7 +13,7 @@ import { renderNodeText } from '../../lib/text/node-text.ts'
 import type { Outbox } from '../outbox/outbox.ts'
 import { type Attachment, noProgress, type Progress, type SendFile, type SendOptions } from './file-upload.ts'
 
-/** For each of 3 classes, so that none waits for another: messages with a priority, other messages, and drafts or messages that were passed. */
+/** For each of 3 classes, so that none waits for another: messages that have a priority or may pass, other messages, and drafts. */
 const uploadsAtOnce = 2
 /** How often progress is shown. */
 const progressMs = 250
@@ -131,9 +131,11 @@ export class Uploads {
     if (gone.length > 0)
       this.progress.setState(Object.fromEntries(shown.filter(([key]) => key in attachments)), true)
     if (this.#isStopped) return
-    const awaited = operations.filter(({ isPassed, turn }) => turn === 'uploading' && !isPassed)
-    const filesOf = (hasPriority: boolean) =>
-      awaited.flatMap((each) => ('priority' in each.frame === hasPriority ? each.attachments : []))
+    const awaited = operations.filter(({ turn }) => turn !== 'failed')
+    const filesOf = (isFirst: boolean) =>
+      awaited.flatMap(({ frame, isPassing = false, attachments }) =>
+        ('priority' in frame || isPassing) === isFirst ? attachments : [],
+      )
     const [urgent, queued] = [filesOf(true), filesOf(false)]
     const keys = new Set([...urgent, ...queued].map(({ key }) => key))
     for (const files of [urgent, queued, Object.values(attachments).filter(({ key }) => !keys.has(key))]) {

@@ -27,15 +27,24 @@ function Item({ operation }: { operation: UnsentOperation }) {
   const messaging = useMessaging()
   const channel = useLive(({ channels }) => channels.get(frame.channel))
   const names = fileNames(attachments)
+  const target = useLive(({ conversations }) =>
+    conversations.get(frame.channel)?.entries.find(({ id }) => id === operation.target?.id),
+  )
+  const text = 'body' in frame ? frame.body !== names && frame.body : target?.body
   return (
     <li>
       <b>{kindOf(operation)}</b> ·{' '}
       <bdi>{channel ? channelTitle(channel) : t`A channel that you are not in`}</bdi>
-      {'body' in frame && (
-        <blockquote dir="auto">{[...new Set([frame.body, names])].filter(Boolean).join('\n')}</blockquote>
+      {text && <blockquote dir="auto">{text}</blockquote>}
+      {names && (
+        <p dir="auto">
+          {t`Attached files`}: {names}
+        </p>
       )}
       <p>{failure?.text}</p>
-      <NoticeButton onClick={() => messaging.outbox.retry(frame.id)}>{t`Send again`}</NoticeButton>{' '}
+      {!target?.deleted && (
+        <NoticeButton onClick={() => messaging.outbox.retry(frame.id)}>{t`Send again`}</NoticeButton>
+      )}{' '}
       <NoticeButton onClick={() => messaging.withdraw(frame.id)}>{t`Discard`}</NoticeButton>
     </li>
   )

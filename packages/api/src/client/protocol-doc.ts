@@ -69,6 +69,7 @@ const meanings: {
     seq: 'Sequence of the text entry to change.',
     body: 'The new text.',
     format: '`markdown`, as in `send`. Absent: the message keeps its format.',
+    seen: 'The channel’s head when the edit was written. If the message has a later edit, this one is refused with `conflict`.',
   },
   delete: {
     channel: 'Channel ID.',

@@ -234,7 +234,13 @@ export const operations = {
     revises: false,
   },
   edit: {
-    schema: z.object({ t: z.literal('edit'), ...onMessage, body: bodySchema, format: messageData.format }),
+    schema: z.object({
+      t: z.literal('edit'),
+      ...onMessage,
+      body: bodySchema,
+      format: messageData.format,
+      seen: seqSchema.optional(),
+    }),
     kind: 'edit',
     permission: 'change',
     target: 'own',

@@ -130,7 +130,9 @@ function Metadata({ file, onKeep }: { file: Attachment; onKeep: (keeps: boolean)
   const isKept = file.metadata === 'kept'
   return (
     <span className={css.facts}>
-      {isKept ? t`Sent with any location and other metadata.` : t`Sent without location or other metadata.`}{' '}
+      {isKept
+        ? t`Its location and other metadata are kept.`
+        : t`Any location and other metadata are removed.`}{' '}
       <button type="button" className="hf-link" onClick={() => onKeep(!isKept)}>
         {isKept ? t`Remove the metadata` : t`Send the original`}
       </button>

@@ -25,6 +25,7 @@ import { ProviderButton } from './provider/provider-button.tsx'
 import { useProviderLabel } from './provider/use-provider-label.ts'
 import { isFresh, RestoredNote } from './restored-note.tsx'
 import { signIn, signInWithPasskey, type Typed } from './sign-in.ts'
+import { UnsentAlert } from './unsent-alert.tsx'
 
 type Mode =
   | { step: 'password' | 'recovery' }
@@ -77,6 +78,7 @@ export function LoginPage() {
     return (
       <EntryFrame title={t`Sign in`}>
         {alarmsStopped}
+        <UnsentAlert />
         {state.error !== null && failureOf(state.error).code !== 'unreachable' ? (
           <FailureAlert error={state.error} onRetry={() => void state.refetch()} />
         ) : (
@@ -114,6 +116,7 @@ export function LoginPage() {
       }
     >
       {alarmsStopped}
+      <UnsentAlert />
       {mode.step === 'password' && <RestoredNote restored={state.data.restored} />}
       {mode.step === 'password' && hadSession && !isFresh(state.data.restored) && (
         <Alert variant="info" isInline title={t`Your session has ended`} className="hf-gap-below">

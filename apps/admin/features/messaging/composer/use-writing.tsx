@@ -139,7 +139,10 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
   const send = (text: string) => {
     if (edit) {
       const body = text.trim() === '' ? edit.withoutCaption : text
-      outbox.change({ channel: id, ...edit.message }, { t: 'edit', body }, { isUrgent: edit.isUrgent })
+      // While it waits for a connection, the user may edit the message on another device.
+      const { link, conversations } = messaging.state
+      const seen = link.state === 'live' ? undefined : conversations.get(id)?.head
+      outbox.edit({ channel: id, ...edit.message }, { body, seen }, { isUrgent: edit.isUrgent })
       onDraft({ edit: undefined })
       return
     }
@@ -260,10 +263,16 @@ export function useWriting({ channel, thread, messages, autoFocus, jump, onSent 
             }}
           >
             <p>
-              {removing.files?.some(({ expired }) => !expired)
-                ? t`The text and its files are deleted for everyone. This cannot be undone.`
-                : t`The text is deleted for everyone. This cannot be undone.`}{' '}
-              <Trans>Others can still see that you deleted a message.</Trans>
+              {removing.unsent ? (
+                t`The message is removed before it is sent. This cannot be undone.`
+              ) : (
+                <>
+                  {removing.files?.some(({ expired }) => !expired)
+                    ? t`The text and its files are deleted for everyone. This cannot be undone.`
+                    : t`The text is deleted for everyone. This cannot be undone.`}{' '}
+                  <Trans>Others can still see that you deleted a message.</Trans>
+                </>
+              )}
             </p>
             <blockquote className={css.removing} dir="auto">
               {removing.body}

@@ -5,8 +5,7 @@ import { editedData, type MessageData } from '@holdfast/api/contract/message-dat
 import { t } from '@lingui/core/macro'
 import css from '../../../components/chat/messages.module.css'
 import { noneWaiting } from '../../../live/live-state.ts'
-import type { UnsentOperation } from '../../../live/outbox/operation.ts'
-import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
+import { useLive } from '../../../live/use-messaging.tsx'
 
 /** A stored or queued message. */
 export type AnyMessage = Identified & { channel: string; body: string; deleted?: true; data?: MessageData }
@@ -28,16 +27,6 @@ export function useRevised<T extends AnyMessage | null | undefined>(message: T):
   return { ...message, body: revision.body, data, ...(revision.kind === 'delete' && { deleted: true }) }
 }
 
-/** Lets an operation that waits for an earlier message's files pass them. */
-export function SendNow({ unsent }: { unsent: UnsentOperation | undefined }) {
-  const { outbox } = useMessaging()
-  const isConnected = useLive(({ link }) => link.state === 'live')
-  if (unsent?.turn !== 'held' || !isConnected) return null
-  return (
-    <button type="button" className="hf-link" onClick={() => outbox.letPass(unsent)}>{t`Send now`}</button>
-  )
-}
-
 export function QueuedLabels({ message }: { message: AnyMessage }) {
   const queue = useLive((state) => state.waiting.get(message.channel) ?? noneWaiting).filter(
     (each) => each.kind !== 'text' && each.unsent?.turn !== 'stored' && actsOn(each, message),
@@ -53,10 +42,5 @@ export function QueuedLabels({ message }: { message: AnyMessage }) {
           queue.some((each) => each.kind === 'reaction' && each.unsent) && t`(reaction queued)`,
         ].filter(Boolean)
   if (labels.length === 0) return null
-  return (
-    <span className={css.edited}>
-      {' '}
-      {labels.join(' ')} <SendNow unsent={queue.at(-1)?.unsent} />
-    </span>
-  )
+  return <span className={css.edited}> {labels.join(' ')} </span>
 }

@@ -13,7 +13,7 @@ import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
 import { MessageFiles } from '../../files/attachments/message-files.tsx'
 import { UploadList } from '../../files/attachments/upload-list.tsx'
 import type { MessageActions } from '../messages/message-actions.ts'
-import { type AnyMessage, QueuedLabels, SendNow, useRevised } from '../messages/queued.tsx'
+import { type AnyMessage, QueuedLabels, useRevised } from '../messages/queued.tsx'
 import { ReplyQuote } from '../messages/quote.tsx'
 import { ReactionBar } from '../messages/reactions.tsx'
 import { useAlarmSlots } from '../slots/alarm-slots.ts'
@@ -41,7 +41,7 @@ function progressText({ turn, attachments, isSpooled, delay }: UnsentOperation):
 }
 
 /** How far a message of this browser has come, and what its sender can do. */
-function UnsentStatus({ unsent }: { unsent: UnsentOperation }) {
+function UnsentStatus({ unsent, onCancel }: { unsent: UnsentOperation; onCancel: () => void }) {
   const { frame, failure, attachments, turn } = unsent
   const messaging = useMessaging()
   const isConnected = useLive((state) => state.link.state === 'live')
@@ -66,8 +66,13 @@ function UnsentStatus({ unsent }: { unsent: UnsentOperation }) {
     : t`Queued in this tab until the connection is restored`
   return (
     <span className={css.subtle}>
-      {isConnected ? progressText(unsent) : offline} <SendNow unsent={unsent} />{' '}
-      {attachments.length > 0 && turn !== 'stored' && !unsent.isSpooled && button(t`Cancel`, withdraw)}
+      {isConnected ? progressText(unsent) : offline}{' '}
+      {isConnected && turn === 'held' && button(t`Send now`, () => messaging.outbox.letPass(frame.id))}{' '}
+      {isConnected &&
+        attachments.length > 0 &&
+        turn !== 'stored' &&
+        !unsent.isSpooled &&
+        button(t`Cancel`, onCancel)}
     </span>
   )
 }
@@ -139,7 +144,8 @@ export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }
             <ReactionBar entry={entry} tabIndex={0} />
           </>
         )}
-        {unsent ? <UnsentStatus unsent={unsent} /> : <AtSite />} <QueuedLabels message={entry} />
+        {unsent ? <UnsentStatus unsent={unsent} onCancel={() => actions.remove(entry)} /> : <AtSite />}{' '}
+        <QueuedLabels message={entry} />
       </div>
       {isOpen && <MessageTools entry={entry} active mayReply={mayPost} actions={actions} />}
     </div>

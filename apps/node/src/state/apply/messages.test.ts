@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { commandTypes } from '../commands.ts'
 import { messageKey } from '../keys.ts'
 import { idOf, sequenceFault, TestMachine } from '../machine-fixture.ts'
+import { operationOf, operationText } from '../operations/codec.ts'
 import { maxPins } from './messages.ts'
 
 const channel = idOf('c', 1)
@@ -57,4 +58,17 @@ test('only messages that are there are pinned, and so many in a channel', () => 
   expect(pin(machine, 3)).toMatchObject({ refused: ['not-found', expect.any(String)] })
   for (let i = 0; i < maxPins; i += 1) expect(pin(machine, 4 + i)).toEqual({ value: null })
   expect(pin(machine, 2)).toMatchObject({ refused: ['too-many', expect.any(String)] })
+})
+
+test('an edit that has waited on a device does not replace a later one', () => {
+  using machine = new TestMachine().setUp().populate()
+  const perform = (frame) =>
+    machine.apply([JSON.parse(operationText(operationOf({ channel, ...frame }, 1, 2)))])
+  const body = () =>
+    machine.db.prepare('SELECT body FROM message WHERE key = ?').pluck().get(messageKey(1, 3))
+  perform({ t: 'send', id: 'a', body: 'first' })
+  perform({ t: 'edit', id: 'b', seq: 3, body: 'second', seen: 3 })
+  expect(body()).toBe('second')
+  const { outcomes } = perform({ t: 'edit', id: 'c', seq: 3, body: 'stale', seen: 3 })
+  expect([JSON.stringify(outcomes), body()]).toEqual([expect.stringContaining('edited elsewhere'), 'second'])
 })

@@ -30,7 +30,7 @@ export interface Operation {
   writtenAt?: number | undefined
   /** Number of the edge node that forwarded it. */
   edge?: number | undefined
-  /** Of a queued revision or acknowledgement: its author knew the target's revisions up to this sequence. */
+  /** Of a revision that has waited, or a queued acknowledgement: its author knew the target's revisions up to this sequence. */
   seen?: number | undefined
 }
 
@@ -63,7 +63,8 @@ export function encodeOperation(operation: Operation): OperationCommand {
   const isCompact = queued === undefined && data === undefined
   if (isCompact && name === 'send')
     return withOptional([0, channelNo, personNo, clientId, body, priority, target], files, writtenAt, edge)
-  if (isCompact && name === 'edit')
+  // The compact form has `seen` only after `edge`.
+  if (isCompact && name === 'edit' && (seen === undefined || edge !== undefined))
     return withOptional([1, channelNo, personNo, clientId, target ?? 0, body], edge, seen)
   if (isCompact && name === 'delete')
     return withOptional([2, channelNo, personNo, clientId, target ?? 0], edge)
@@ -110,7 +111,7 @@ export function messageDataOf(frame: object): Operation['data'] {
 }
 
 export function operationOf(frame: OperationFrame, channelNo: number, personNo: number): Operation {
-  const { t, channel: _, id, queued, seq, reply, body, priority, files, ...data } = frame as AnyFrame
+  const { t, channel: _, id, queued, seq, reply, body, priority, files, seen, ...data } = frame as AnyFrame
   return {
     name: t,
     channelNo,
@@ -122,6 +123,7 @@ export function operationOf(frame: OperationFrame, channelNo: number, personNo: 
     priority: priority === undefined ? 0 : priorities.indexOf(priority),
     files,
     data: Object.keys(data).length === 0 ? undefined : data,
+    ...(seen !== undefined && { seen }),
   }
 }
 
@@ -133,10 +135,11 @@ export function frameFieldsOf({
   priority,
   files,
   data,
+  seen,
 }: Operation): Record<string, unknown> {
   const fields: Record<string, unknown> = {
     ...data,
-    ...{ t: name, queued, priority: priorities[priority], files, seq: target, reply: target },
+    ...{ t: name, queued, priority: priorities[priority], files, seen, seq: target, reply: target },
     ...{ channel: null, id: null, body: null },
   }
   const names = Object.keys(operations[name].schema.shape).filter((field) => fields[field] != null)
@@ -158,6 +161,7 @@ type AnyFrame = Omit<Extract<OperationFrame, { t: 'send' }>, 't' | 'body'> & {
   t: OperationName
   body?: string
   seq?: number
+  seen?: number
 }
 
 /** Appends optional fields, without the absent ones at the end. */
