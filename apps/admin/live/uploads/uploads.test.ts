@@ -178,7 +178,7 @@ test('regression: the time that is left does not count the time without a connec
   expect(progress().rate).toBe(100)
 })
 
-test('1 tab uploads a file, and another goes on where it stopped or takes it over', async () => {
+test('1 tab uploads a file, and another resumes or takes over its upload', async () => {
   const first = await page()
   await first.attach('a')
   const second = await page(first.outbox)

@@ -2,6 +2,7 @@
 import { t } from '@lingui/core/macro'
 import { useEffect, useRef, useState } from 'react'
 import { useUnloadWarning } from '../../../components/dialogs/unsaved-changes.ts'
+import { useIsTouch } from '../../../components/hooks/use-media.ts'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { microphoneFailure, type Recording, record } from './recorder.ts'
 
@@ -58,6 +59,14 @@ export function useRecorder(onSend: (file: File) => void, onAttach: (file: File)
     },
     [],
   )
+
+  // A phone closes a hidden page without asking.
+  const isTouch = useIsTouch()
+  useEffect(() => {
+    const onChange = () => isTouch && document.hidden && attempt.current?.recording?.stop()
+    document.addEventListener('visibilitychange', onChange)
+    return () => document.removeEventListener('visibilitychange', onChange)
+  }, [isTouch])
 
   const toggle = () => (state.phase === 'idle' ? void start() : end(onAttach))
   return { state, toggle, send: () => end(onSend), cancel: () => end(null) }
