@@ -151,18 +151,17 @@ test('regression: at a site whose line is cut the messages open again, and what 
   await page.getByRole('button', { name: 'quay' }).click()
   await coreNode.stop()
   await expect(page.getByText('Link to the core is down').first()).toBeVisible()
-  // A file is given up after a minute of tries; with this answer at once.
-  await page.route(
-    '**/files/uploads',
-    (route) => route.fulfill({ status: 507, headers: { 'Holdfast-Error': 'disk-full' } }),
-    { times: 1 },
+  // The site's answer to a file that is too large to queue.
+  await page.route('**/files/uploads', (route) =>
+    route.fulfill({ status: 503, headers: { 'Holdfast-Error': 'busy' }, body: 'Wait for the link.' }),
   )
   const file = { name: 'crane.dat', mimeType: 'application/octet-stream', buffer: Buffer.from('log') }
   await page.locator('input[type=file][multiple]').setInputFiles(file)
-  await expect(page.getByRole('button', { name: 'Try again' })).toBeVisible()
-  await coreNode.start()
-  await expect(page.getByRole('button', { name: 'Try again' })).toHaveCount(0)
+  await expect(page.getByText('Wait for the link.')).toBeVisible()
   await page.getByRole('button', { name: 'Send', exact: true }).click()
+  await expect(page.getByText('Waiting for files to upload…')).toBeVisible()
+  await coreNode.start()
+  await page.unroute('**/files/uploads')
   await expect(page.locator('article')).toContainText('crane.dat')
   await coreNode.stop()
   await expect(page.getByText('Link to the core is down').first()).toBeVisible()

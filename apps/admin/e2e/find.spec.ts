@@ -85,7 +85,8 @@ test('search completes filters, pages and opens a result beside the list', async
   await hits.last().getByRole('button').click()
   await expect(message(page, 'Pump 0 was')).toBeFocused()
   await expect(hits.last().getByRole('button')).toHaveAttribute('aria-current', 'true') // SHOT context
-  await page.locator('article').last().scrollIntoViewIfNeeded()
+  // The timeline renders a few rows per frame, so its last element may not be the last message yet.
+  await message(page, 'Which pump is next?').scrollIntoViewIfNeeded()
   await expect(message(page, 'Pump 0 was')).not.toBeInViewport()
   await hits.last().getByRole('button').click()
   await expect(message(page, 'Pump 0 was')).toBeInViewport()
