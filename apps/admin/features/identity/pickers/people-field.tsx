@@ -11,19 +11,17 @@ export const pickedPeople = z.array(z.custom<Picked>()).transform((people) => pe
 
 interface PeopleFieldProps extends FieldProps<Picked[]> {
   isSingle?: boolean
-  closesOnPick?: boolean
   /** Who is not offered, because they are in already. */
   without?: readonly { id: string }[]
 }
 
-export function PeopleField({ isSingle, closesOnPick, without = [], ...props }: PeopleFieldProps) {
+export function PeopleField({ isSingle, without = [], ...props }: PeopleFieldProps) {
   return (
     <CustomField {...props}>
       {({ value, onChange }) => (
         <PersonPicker
           label={props.label}
           isSingle={isSingle}
-          closesOnPick={closesOnPick}
           picked={value}
           onChange={onChange}
           without={new Set(without.map(({ id }) => id))}

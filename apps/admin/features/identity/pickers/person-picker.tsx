@@ -26,8 +26,6 @@ interface PersonPickerProps {
   onChange: (picked: Picked[]) => void
   /** One person at most. */
   isSingle?: boolean
-  /** For fields where one person is the usual case: the open list would cover the dialog's buttons. */
-  closesOnPick?: boolean
   /** Ids that are not offered, because they are in already. */
   without?: ReadonlySet<string>
 }
@@ -39,7 +37,6 @@ export function PersonPicker({
   picked,
   onChange,
   isSingle = false,
-  closesOnPick = isSingle,
   without,
 }: PersonPickerProps) {
   const [isOpen, setIsOpen] = useState(false)
@@ -59,7 +56,8 @@ export function PersonPicker({
   const take = ({ id, name, displayName }: Picked) => {
     onChange([...(isSingle ? [] : picked), { id, name, displayName }])
     setText('')
-    if (closesOnPick) setIsOpen(false)
+    // The open list would cover the dialog's buttons. Typing opens it again.
+    setIsOpen(false)
   }
   const notice =
     query.data === undefined

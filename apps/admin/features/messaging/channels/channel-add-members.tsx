@@ -44,7 +44,6 @@ export function ChannelAddMembers({ channel, onClose }: { channel: ChannelMember
             : t`You add them by your staff role, so new members can read only later messages. The channel shows that you added them.`}
       </p>
       <PeopleField
-        closesOnPick
         field={form.field('members')}
         label={t`People`}
         without={members.filter((member) => member.via === null)}

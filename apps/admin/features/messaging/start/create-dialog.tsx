@@ -40,12 +40,7 @@ export function CreateDialog({
         autoFocus
       />
       <TextField field={form.field('topic')} label={t`Topic`} />
-      <PeopleField
-        field={form.field('members')}
-        label={t`People`}
-        closesOnPick
-        without={[{ id: personId }]}
-      />
+      <PeopleField field={form.field('members')} label={t`People`} without={[{ id: personId }]} />
       <RadioField field={form.field('kind')} label={t`Kind`} options={kindOptions} />
     </FormDialog>
   )

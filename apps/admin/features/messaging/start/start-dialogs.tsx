@@ -43,7 +43,6 @@ export function DirectDialog({ onOpen, onClose }: StartProps & { onClose: () => 
         field={form.field('people')}
         label={t`People`}
         help={t`Choose up to ${{ max: maxOthers }} people.`}
-        closesOnPick
         without={[{ id: personId }]}
       />
     </FormDialog>
