@@ -178,6 +178,8 @@ test('regression: at a site whose line is cut the messages open again, and what 
   await coreNode.start()
   await asOwner(coreNode, (call) => call('channels.removeMembers', { id: quay.id, members: [ana.id] }))
   await pier.start()
+  await expect(page.getByText('1 of your messages was not delivered')).toBeVisible()
+  await expect(page.getByText('1 message or change was not sent')).toHaveCount(0)
   await page.getByRole('button', { name: 'Review', exact: true }).click()
   const dialog = page.getByRole('dialog')
   await expect(dialog).toContainText('the crane is down')

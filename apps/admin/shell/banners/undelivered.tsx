@@ -2,10 +2,12 @@
 import type { UndeliveredView } from '@holdfast/api/contract/messages'
 import { plural, t } from '@lingui/core/macro'
 import { useQuery } from '@tanstack/react-query'
-import { lazy, useState } from 'react'
+import { lazy, useEffect, useState } from 'react'
 import { OnDemand } from '../../components/failures/on-demand.tsx'
 import { Notice, NoticeButton } from '../../components/notice/notice.tsx'
 import { trpc } from '../../lib/api.ts'
+import { useOutbox } from '../../live/outbox/use-outbox.ts'
+import { useMessaging } from '../../live/use-messaging.tsx'
 import { useAllowed } from '../../session/use-session.ts'
 
 const UndeliveredDialog = lazy(async () => ({
@@ -17,6 +19,15 @@ export function UndeliveredBanner() {
   const enabled = useAllowed()('messages.undeliveredOfPrograms')
   const { data: own = [] } = useQuery(trpc.messages.setAside.queryOptions())
   const { data: others = [] } = useQuery(trpc.messages.undeliveredOfPrograms.queryOptions({}, { enabled }))
+  // The node has taken over a message that it lists, so the outbox must not offer it a second time.
+  const { outbox } = useMessaging()
+  const listed = useOutbox(
+    ({ operations }) =>
+      operations.find(({ frame, failure }) => failure && own.some(({ id }) => id === frame.id))?.frame.id,
+  )
+  useEffect(() => {
+    if (listed !== undefined) outbox.remove(listed)
+  }, [outbox, listed])
   return (
     <>
       <Banner messages={own} />
