@@ -155,7 +155,8 @@ afterAll(async () => {
 })
 
 test('direct: an entry has every field of its operation', () => {
-  for (const [n, { t, seq, reply, queued, files, ...fields }] of all.entries()) {
+  // `seen` is a condition of an edit, and no part of its entry.
+  for (const [n, { t, seq, reply, queued, files, seen: _, ...fields }] of all.entries()) {
     if (!('body' in fields || ruleOf(t).summarize)) continue
     const entry = direct.all.entries.find(({ id }) => id === `.${n}`)
     expect({ priority: 'normal', ...entry, ...entry?.data }).toMatchObject(fields)
