@@ -302,7 +302,7 @@ test('rolled back by a restore, and resent', async () => {
   // A cluster member whose state is replaced compares the 2 databases.
   const left = leftBy(join(previous.dataDir, 'cluster.db'), join(dataDir, 'cluster.db'), () => {}).messages
   expect(left.map(({ operation }) => operation)).toMatchObject(
-    steps.map(({ frame: { channel: _channel, id: _id, body: _body, reply, ...fields } }) =>
+    steps.map(({ frame: { channel: _channel, id: _id, body: _body, seen: _seen, reply, ...fields } }) =>
       reply ? { ...fields, reply } : fields,
     ),
   )

@@ -127,7 +127,7 @@ export function operationOf(frame: OperationFrame, channelNo: number, personNo: 
   }
 }
 
-/** Every field of an operation's frame except `channel`, `id` and `body`. It omits the data that nodes add, such as mentions. */
+/** Every field of an operation's frame except `channel`, `id`, `body` and the condition `seen`, which a resend must not repeat. It omits the data that nodes add, such as mentions. */
 export function frameFieldsOf({
   name,
   target,
@@ -135,11 +135,10 @@ export function frameFieldsOf({
   priority,
   files,
   data,
-  seen,
 }: Operation): Record<string, unknown> {
   const fields: Record<string, unknown> = {
     ...data,
-    ...{ t: name, queued, priority: priorities[priority], files, seen, seq: target, reply: target },
+    ...{ t: name, queued, priority: priorities[priority], files, seq: target, reply: target },
     ...{ channel: null, id: null, body: null },
   }
   const names = Object.keys(operations[name].schema.shape).filter((field) => fields[field] != null)
@@ -151,8 +150,14 @@ export function frameFieldsOf({
  * @throws HoldfastError `bad-request`
  */
 export function frameOf(operation: Operation, channel: string): OperationFrame {
-  const { name, clientId: id, body } = operation
-  const parsed = operations[name].schema.safeParse({ ...frameFieldsOf(operation), channel, id, body })
+  const { name, clientId: id, body, seen } = operation
+  const parsed = operations[name].schema.safeParse({
+    ...frameFieldsOf(operation),
+    channel,
+    id,
+    body,
+    ...(seen !== undefined && { seen }),
+  })
   if (parsed.success) return parsed.data
   throw new HoldfastError('bad-request', `This message cannot be sent: ${parsed.error.issues[0]?.message}`)
 }
