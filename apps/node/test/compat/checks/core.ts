@@ -12,12 +12,15 @@ import { basic, parseEvents } from '../../pager-client.ts'
 import type { OpenedFixture } from '../opened-fixture.ts'
 import { importExport, initialState } from '../operations.ts'
 import { storedFields } from '../stored-fields.ts'
+import { correctedInitialState } from './corrections.ts'
 
 export async function checkClientState(facility: OpenedFixture): Promise<void> {
   const { node, manifest } = facility
   for (const [name, recorded] of Object.entries(manifest.initialStates ?? expect.unreachable())) {
     const state = await initialState(node, (await facility.session(name)).token)
-    expect.soft(storedFields(state), name).toMatchObject(storedFields(recorded) as object)
+    expect
+      .soft(storedFields(state), name)
+      .toMatchObject(storedFields(correctedInitialState(name, recorded)) as object)
   }
   const { token } = await facility.session()
   for (const [path, content] of Object.entries(manifest.downloads ?? expect.unreachable()))

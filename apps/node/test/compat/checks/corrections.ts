@@ -1,6 +1,7 @@
 /** Recorded results that have changed, with their current values. The changelog lists each as a correction or a break. */
 import type { AlarmRecipient, AlarmView } from '@holdfast/api/contract/alarm-state'
 import type { ChannelDetail } from '@holdfast/api/contract/channels'
+import type { ChannelState } from '@holdfast/api/contract/frames'
 import type { ProgramView } from '@holdfast/api/contract/tokens'
 import semver from 'semver'
 
@@ -45,6 +46,19 @@ function correctedReceipts(result: unknown): unknown {
   return {
     alarm,
     recipients: recipients.map(({ silenced, ...rest }) => ({ ...rest, ...(rest.seenSafeBy && unproved) })),
+  }
+}
+
+/** Up to 0.5.0, the deleted message of this channel counted as unread. */
+const channelWithDeletion = 'Arrivals, departures, 潮汐'
+
+export function correctedInitialState(name: string, recorded: object): object {
+  const { channels } = recorded as { channels: ChannelState[] }
+  const hasUnreadDeletion = ({ topic }: ChannelState) =>
+    topic === channelWithDeletion && ['olga', 'anna'].includes(name)
+  return {
+    ...recorded,
+    channels: channels.map((each) => (hasUnreadDeletion(each) ? { ...each, unread: each.unread - 1 } : each)),
   }
 }
 
