@@ -58,8 +58,12 @@ class Node {
 
 const bytesOf = (name: string) => statSync(workshop.path(`${name}.raucb`)).size
 
+/** As a person does. */
+const upload = async (store: BundleStore, bytes: Buffer) =>
+  store.upload.append(await store.upload.begin(bytes.length), 0, bytes)
+
 async function holds(node: Node, name: string): Promise<string> {
-  await node.store.append(0, readFileSync(workshop.path(`${name}.raucb`)))
+  await upload(node.store, readFileSync(workshop.path(`${name}.raucb`)))
   return (await node.store.check()).bundle.id
 }
 
@@ -166,7 +170,7 @@ test.each([
   ['a part of', (bytes: number) => bytes / 2],
   ['the whole of', (bytes: number) => bytes],
 ])('%s another bundle, which a person left here, is no beginning', async (_, share) => {
-  await other.store.append(0, readFileSync(workshop.path('older.raucb')).subarray(0, share(bytesOf('older'))))
+  await upload(other.store, readFileSync(workshop.path('older.raucb')).subarray(0, share(bytesOf('older'))))
   const id = await holds(source, 'newer')
   expect(await fetched(id, bytesOf('newer'))).toEqual({ state: 'ready', reason: null })
 })
@@ -181,7 +185,7 @@ test('what a person uploads in the place of what was fetched is not tidied away'
 
 test('another bundle in the place of the wanted one, and one that this machine does not take, are refused with the reason', async () => {
   const id = await holds(source, 'newer')
-  await source.store.append(0, readFileSync(workshop.path('older.raucb')))
+  await upload(source.store, readFileSync(workshop.path('older.raucb')))
   expect((await fetched(id, bytesOf('newer'))).reason).toContain('does not have the bundle')
   // Its own state may differ from the one that looked at the bundle first.
   setInstalled(other.paths, { kind: 'appliance', slot: 'A' }, '0.3.0')
@@ -253,10 +257,10 @@ test('a request that could not be left for root does not count, and is made agai
 test('a bundle that changes while it is checked is not taken for the one that was checked', async () => {
   let changing: Promise<unknown> = Promise.resolve()
   const store: BundleStore = new BundleStore(other.paths, () => {
-    changing = store.append(0, Buffer.from('another bundle'))
+    changing = upload(store, Buffer.from('another bundle'))
     return null
   })
-  await store.append(0, readFileSync(workshop.path('newer.raucb')))
+  await upload(store, readFileSync(workshop.path('newer.raucb')))
   await expect(store.check()).rejects.toMatchObject({ code: 'conflict' })
   expect(store.held).toBeNull()
   await changing
