@@ -125,15 +125,19 @@ export class BundleStore {
     const changes = this.#changes
     try {
       const checked = await updater.check(this.file, others)
-      if (this.#changes !== changes)
-        throw new HoldfastError('conflict', 'The bundle changed while it was being checked. Check it again.')
-      const { id, version } = checked.bundle
-      if (whyNotTaken(checked.findings) === null) this.#held = { id, version, bytes: this.bytes }
-      return checked
+      if (this.#changes === changes) {
+        const { id, version } = checked.bundle
+        if (whyNotTaken(checked.findings) === null) this.#held = { id, version, bytes: this.bytes }
+        return checked
+      }
     } catch (error) {
-      if (this.#changes === changes) this.drop()
-      throw error
+      // Otherwise a new upload has replaced the file under the check.
+      if (this.#changes === changes) {
+        this.drop()
+        throw error
+      }
     }
+    throw new HoldfastError('conflict', 'The bundle changed while it was being checked. Check it again.')
   }
 
   /** @throws HoldfastError `not-found` when this bundle is not here */
