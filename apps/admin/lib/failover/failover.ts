@@ -10,11 +10,11 @@ import type { Client } from '@holdfast/api/client'
 import type { DeviceKey } from '@holdfast/api/client/device-key'
 import { createFailover } from '@holdfast/api/client/failover'
 import { NodeList } from '@holdfast/api/client/node-list'
+import { createStore } from 'zustand'
 import { learnNodeTime, nodeNow } from '../clock.ts'
 import type { Credential, credentialStore, Issue } from './credential-store.ts'
 import { isHealthy } from './health.ts'
 import { type NodeAccess, signedFetch } from './signed-fetch.ts'
-import { createStore } from 'zustand'
 
 /** A request without a response for this long starts a search. */
 const slowMs = 2_000
