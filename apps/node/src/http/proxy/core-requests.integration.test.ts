@@ -74,7 +74,8 @@ test('regression: a request that announces a trailer and has none is handed on w
     return String(answer).split(' ')[1]
   }
   expect(await statusOf('GET /files/f_1', '\r\n')).toBe('200')
-  expect(await statusOf('GET /trpc', 'Connection: Upgrade\r\nUpgrade: websocket\r\n\r\n')).toBe('200')
+  // The API has no socket, so an upgrade is not passed to the core.
+  expect(await statusOf('GET /trpc', 'Connection: Upgrade\r\nUpgrade: websocket\r\n\r\n')).toBe('404')
 })
 
 test('regression: who is over a budget at home loses the connection to the edge node, so that asking again costs a new one', async () => {
