@@ -158,7 +158,7 @@ test('a lost edge node keeps no passkey session, and its messages are flagged ev
   )
   let exported = ''
   for await (const { text } of exportMessages(core.owner.api, { channel, format: 'csv' })) exported += text
-  expect(exported.match(new RegExp(`,${lost.name}\r`, 'g'))).toHaveLength(2)
+  expect(exported.match(new RegExp(`,${lost.name},\r`, 'g'))).toHaveLength(2)
   // As an owner does it in a terminal.
   const command = await terminal(core, core.owner.name, '--no-device')
   const proof = ['--password-file', join(command.configHome, 'password')]
