@@ -159,6 +159,7 @@ test('several alarms share one banner, and each is taken or cleared', async ({ c
     await page.reload()
     await expect(rows('Ringing')).toHaveText([/Door open/])
     await page.getByRole('button', { name: 'Clear filters' }).click()
+    await expect(page.getByRole('searchbox', { name: 'Search alarms' })).toHaveValue('')
     await tab('Active 4').click()
   })
 

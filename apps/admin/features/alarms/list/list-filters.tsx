@@ -92,14 +92,16 @@ export function ListFilters({ address, sources = [] }: { address: ListAddress; s
 }
 
 function SearchField({ text }: { text: string }) {
-  const [draft, setDraft] = useState(text)
-  const settled = useSettled(draft).trim()
+  // Null unless the person is typing. Only typing changes the address; otherwise the field follows it.
+  const [draft, setDraft] = useState<string | null>(null)
+  const settled = useSettled(draft)
   const keepSearch = useKeepSearch()
   const apply = useEffectEvent(async () => {
-    if (settled === text) return
-    changeList({ text: undefined, search: settled && (await keepSearch(settled)) }, { replace: true })
+    const words = settled?.trim()
+    if (words === undefined || words === text) return
+    changeList({ text: undefined, search: words && (await keepSearch(words)) }, { replace: true })
   })
-  const follow = useEffectEvent(() => text !== settled && setDraft(text))
+  const follow = useEffectEvent(() => text !== settled?.trim() && setDraft(null))
   // biome-ignore lint/correctness/useExhaustiveDependencies: after each pause in typing
   useEffect(() => void apply(), [settled])
   // biome-ignore lint/correctness/useExhaustiveDependencies: after Back or "Clear filters"
@@ -112,7 +114,7 @@ function SearchField({ text }: { text: string }) {
       aria-label={t`Search alarms`}
       placeholder={t`Search alarms`}
       maxLength={limits.searchLength}
-      value={draft}
+      value={draft ?? text}
       onChange={({ target }) => setDraft(target.value)}
     />
   )
