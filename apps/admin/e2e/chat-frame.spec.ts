@@ -1,6 +1,6 @@
 import type { Locator, Page } from '@playwright/test'
 import { addPerson, mutate, signIn } from './calls.ts'
-import { expect, expectAccessible, test } from './fixtures.ts'
+import { expect, expectAccessible, resize, test } from './fixtures.ts'
 import {
   addChannel,
   addTalker,
@@ -202,20 +202,17 @@ test('12 conversations fit, members never see the console’s navigation, and st
   expect(connections).toBe(1)
 })
 
-test('a conversation stays at its end when the window becomes narrow', async ({ contexts, node }) => {
+test('a conversation stays at its end when the window becomes narrow', async ({ page, context, node }) => {
   const person = await addPerson(node)
   const channel = await addChannel(node, { members: [person.id] })
-  const context = await contexts.openCold()
   await signIn(context, node, person)
   const text = 'The pump is running at the expected pressure. '.repeat(20)
   for (let n = 0; n < 10; n++)
     await mutate(context.request, node, 'messages.post', { channel: channel.id, text: `${n}: ${text}` })
   await mutate(context.request, node, 'messages.post', { channel: channel.id, text: 'Moored.' })
-  const page = await context.newPage()
-  await page.setViewportSize({ width: 1280, height: 720 })
   await page.goto(`${node.url}/messages?id=${channel.id}`)
   await expect(message(page, 'Moored.')).toBeInViewport()
-  await page.setViewportSize({ width: 390, height: 780 })
+  await resize(page, { width: 390, height: 780 })
   await expect(page.getByRole('button', { name: 'Add a file or alarm' })).toBeVisible()
   await expect(message(page, 'Moored.')).toBeInViewport()
 })

@@ -142,7 +142,7 @@ test(
   },
 )
 
-test('a message waits for its files, and so do later ones until the sender lets them pass', {
+test('a message waits for its files, also across a reload, and so do later ones until the sender lets them pass', {
   tag: '@cold',
 }, async ({ contexts, node }) => {
   const ana = await addTalker(contexts, node, 'Ana Keller')
@@ -180,18 +180,9 @@ test('a message waits for its files, and so do later ones until the sender lets 
   await ana.page.getByRole('button', { name: 'Cancel' }).click()
   await ana.page.getByRole('dialog').getByRole('button', { name: 'Withdraw' }).click()
   await expect(ana.page.getByText('Never mind')).toHaveCount(0)
-})
 
-test('what was attached and what waits for its files survive a reload', { tag: '@cold' }, async ({
-  contexts,
-  node,
-}) => {
-  const ana = await addTalker(contexts, node, 'Ana Keller')
-  const channel = await addChannel(node, { members: [ana.id] })
-  await openChannel(ana.page, node, channel)
-  await ana.page.route('**/files/uploads/*', () => {})
   await attach(ana.page, [longLog])
-  await ana.page.getByRole('textbox', { name: `Message ${channel.name}` }).fill('Sent before the reload')
+  await box.fill('Sent before the reload')
   await send(ana.page)
   const twoChunks = randomBytes(5_000_000)
   await attach(ana.page, [{ ...log, name: 'attached.dat', buffer: twoChunks }])
