@@ -1,16 +1,19 @@
 /** Features on one shared cluster of 3, whose start takes longer than these tests. */
 import { spawn } from 'node:child_process'
-import { mkdtempDisposableSync, rmSync } from 'node:fs'
+import { randomBytes } from 'node:crypto'
+import { mkdtempDisposableSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { createApi } from '@holdfast/api/client/api'
 import { createImport } from '@holdfast/api/client/create-import'
 import { createNodeFetch } from '@holdfast/api/client/node'
+import { NodeList } from '@holdfast/api/client/node-list'
 import type { EdgeView } from '@holdfast/api/contract/edges'
 import { newCodeSecret } from '@holdfast/api/contract/factors'
 import { openDatabase } from '@holdfast/db'
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { uploadBundle } from '../../src/cli/update/upload.ts'
 import {
   escalatingChannel,
   messageCounts,
@@ -414,6 +417,32 @@ test('every node signs what it computed itself, and a history rewritten on one n
   expect((await status(third)).newest?.signatures.map(({ node }) => node)).not.toContain(nodeId)
 })
 
+test('the upload of a bundle restarts at the next member if the first one is lost, and says so', async () => {
+  const { nodes, first, ownerToken: token } = await shared.cluster()
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'holdfast-upload-'))
+  using stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+  const [path, content] = [join(folder.path, 'bundle'), randomBytes(1_200_000)]
+  writeFileSync(path, content)
+  const [lost, next] = nodes.toReversed() as [TestNode, TestNode]
+  const urls = new NodeList([lost.url, next.url])
+  const connection = { token, fetch: createNodeFetch({ ca: first.ca }) }
+  const remote = {
+    api: createApi({ ...connection, urls }),
+    at: (url: string) => createApi({ ...connection, urls: [url] }),
+    access: { urls, ca: first.ca, token },
+  }
+  const kill = Promise.withResolvers<void>()
+  const killed = kill.promise.then(() => lost.kill('SIGKILL'))
+  const answeredBy = await uploadBundle(remote, { purpose: 'siteUpdates', path }, async (api) => {
+    kill.resolve()
+    await killed
+    return (await api.cluster.status.query()).members.find(({ self }) => self)?.name
+  })
+  expect(answeredBy).toBe('node2')
+  expect(readFileSync(join(next.dataDir, 'updates/site-upload/upload.raucb')).equals(content)).toBe(true)
+  expect(stderr).toHaveBeenCalledWith(expect.stringContaining('is unreachable. Restarting the upload on'))
+})
+
 test('a relay spreads clients over the nodes, each stays with one, and they go on when it is gone, as an edge node does', async () => {
   const cluster = await shared.cluster()
   const { first, nodes } = cluster
@@ -436,12 +465,11 @@ test('a relay spreads clients over the nodes, each stays with one, and they go o
     async () => (await first.owner.api.edges.list.query()).find(({ id }) => id === edge.id)?.node,
   )
   await nodes[Number(gone.slice('node'.length)) - 1]?.kill('SIGKILL')
-  const after = await eventually('its clients are at others', async () => {
-    const names = await served().catch(() => [gone])
-    return !names.includes(gone) && names
+  // If it led, the others end the election at different moments, and new connections go to the first one that can write.
+  await eventually('its clients are at others, and nobody else has moved', async () => {
+    const after = await served().catch(() => [gone])
+    return !after.includes(gone) && before.every((name, i) => name === gone || after[i] === name)
   })
-  // Nobody else has to move.
-  for (const [i, name] of before.entries()) if (name !== gone) expect(after[i]).toBe(name)
   // A session is good at each, and what is sent is stored.
   await eventually('people go on', async () => {
     const client = await relay.node.connect(anna).catch(() => null)
