@@ -17,7 +17,7 @@ export interface LiveQueriesOptions
   gateway: Pick<Gateway, 'replies' | 'pace' | 'onDrop'>
   parts: Pick<Parts, 'api' | 'elsewhere'>
   standing: Pick<Standing, 'remoteCore'>
-  presence: Pick<Presence, 'onChange' | 'onEachChange' | 'reachOf'>
+  presence: Pick<Presence, 'onChange' | 'onEachChange' | 'onSeen' | 'reachOf'>
 }
 
 /** Answers queries on the client protocol, and keeps the subscribed ones current. See DESIGN.md. */
@@ -61,6 +61,7 @@ export class LiveQueries implements Part {
     })
     watchFaults(this.#o, (topics) => this.#all.changed(topics))
     presence.onEachChange = (personId) => this.#noteReach(personId)
+    presence.onSeen = (personId) => this.changed('presence', `presence:${personId}`)
     presence.onChange((people) => this.#presenceChanged(people.map(({ person }) => person)))
   }
 

@@ -1,4 +1,4 @@
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import type { Log } from '../../../log/log.ts'
 import { systemClock } from '../../../platform/clock.ts'
 import type { EdgeRecord } from '../../../state/directory.ts'
@@ -31,6 +31,19 @@ test('a pager makes its owner reachable, but neither online nor seen', () => {
   expect(presence.reachOf(personId)).toBe('pager')
   presence.disconnected(pager)
   expect(presence.reachOf(personId)).toBe('chat')
+})
+
+test('regression: open pages hear of the first API call of each minute', () => {
+  using machine = new TestMachine().setUp().populate()
+  using now = vi.spyOn(systemClock, 'now')
+  const presence = presenceOn(machine)
+  const heardAt = []
+  presence.onSeen = () => heardAt.push(systemClock.now())
+  for (const at of [600_000, 630_000, 660_000]) {
+    now.mockReturnValue(at)
+    presence.seen(personId, null)
+  }
+  expect(heardAt).toEqual([600_000, 660_000])
 })
 
 test('an edge node sees the owner of a pager as offline, but reachable', () => {

@@ -81,6 +81,8 @@ export class Presence {
   isIsolated = false
   /** Hears at once of each change of a person's connections, also of one that is undone before `onChange` reports. */
   onEachChange: (personId: string) => void = () => {}
+  /** Hears of a sign of life once a minute. It changes no state, so clients get no frame. */
+  onSeen: (personId: string) => void = () => {}
   private changes = 0
   private teller: NodeJS.Timeout | null = null
   readonly receipts = new Receipts((message) => {
@@ -193,9 +195,11 @@ export class Presence {
   /** A sign of life that is no connection of the client protocol: a call of the API. */
   seen(personId: string, deviceId: string | null): void {
     const now = this.clock.now()
+    const before = (deviceId === null ? this.lastSeen.get(personId) : this.deviceSeen.get(deviceId)) ?? 0
     this.lastSeen.set(personId, now)
     this.unstored.add(personId)
     this.sawDevice(deviceId, now)
+    if (Math.floor(before / storeMs) !== Math.floor(now / storeMs)) this.onSeen(personId)
   }
 
   private sawDevice(deviceId: string | null, now: number): void {
