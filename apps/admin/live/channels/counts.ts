@@ -5,6 +5,7 @@ import type { ChannelState } from '@holdfast/api/contract/frames'
 import { mentionsUser } from '@holdfast/api/contract/mentions'
 import type { QueuedTarget } from '@holdfast/api/contract/operations'
 import type { LiveState } from '../live-state.ts'
+import { effectsIn } from '../outbox/waiting.ts'
 import { flagsOf, preferencesOf } from './preferences.ts'
 
 export type CountSource = Pick<LiveState, 'channels' | 'waiting' | 'me' | 'seen' | 'pendingReceipts'>
@@ -26,7 +27,7 @@ export function unseenQueued(state: CountSource, channel: string) {
       each.from !== state.me?.id &&
       !each.data?.threadOnly &&
       !state.seen.has(queuedKey(state, each)) &&
-      queuedRevision(queue, each)?.kind !== 'delete',
+      queuedRevision(effectsIn(queue), each)?.kind !== 'delete',
   )
 }
 

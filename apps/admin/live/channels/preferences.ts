@@ -8,12 +8,13 @@ import {
   withQueuedPreferences,
 } from '@holdfast/api/contract/preferences'
 import type { LiveState } from '../live-state.ts'
+import { effectsIn } from '../outbox/waiting.ts'
 
 type Source = Pick<LiveState, 'channels' | 'waiting'>
 
 /** May return a new object each time: select one of its fields in `useLive`. */
 export const preferencesOf = ({ channels, waiting }: Source, channel: string): ChannelPreferences =>
-  withQueuedPreferences(channels.get(channel)?.preferences, waiting.get(channel))
+  withQueuedPreferences(channels.get(channel)?.preferences, effectsIn(waiting.get(channel)))
 
 /** Returns a new array each time. Threads whose replies have expired are left out. */
 export function unreadThreadsOf(state: Source, channel: string): UnreadThread[] {

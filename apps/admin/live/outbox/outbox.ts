@@ -6,6 +6,7 @@ import { fileNames, plainFileName, plainMediaType } from '@holdfast/api/contract
 import { mediaTypeOf } from '@holdfast/api/contract/file-types'
 import { replaceEqualDeep } from '@tanstack/react-query'
 import { createStore, type StoreApi } from 'zustand/vanilla'
+import { shallow } from 'zustand/vanilla/shallow'
 import type { SharedTable, TableState } from '../../lib/storage/shared-table.ts'
 import type { Attachment } from '../uploads/file-upload.ts'
 import { emptyDraft, isEmptyDraft, joinDrafts, type SavedDraft } from './draft.ts'
@@ -38,7 +39,8 @@ function rowsOf<Row>(rows: TableState['rows'], kind: string): Record<string, Row
   return Object.fromEntries(own.map(([key, row]) => [key.slice(kind.length + 1), row as Row]))
 }
 
-function stateOf({ rows, isLoaded, status }: TableState): Omit<OutboxState, 'stored'> {
+/** Whatever is unchanged since `before` keeps its identity, so that it is not drawn again. */
+function stateOf({ rows, isLoaded, status }: TableState, before?: OutboxState): Omit<OutboxState, 'stored'> {
   const attachments = rowsOf<Attachment>(rows, 'file')
   const operations = Object.values(rowsOf<StoredOperation>(rows, 'operation'))
     .sort((a, b) => (a.frame.id < b.frame.id ? -1 : 1))
@@ -47,7 +49,14 @@ function stateOf({ rows, isLoaded, status }: TableState): Omit<OutboxState, 'sto
       const text = own.find(({ failure }) => failure !== null)?.failure
       return { ...operation, attachments: own, ...(text && { failure: { code: 'upload', text } }) }
     })
-  return { operations: withTurns(operations), drafts: rowsOf(rows, 'draft'), attachments, isLoaded, status }
+  const known = new Map(before?.operations.map((each) => [each.frame.id, each]))
+  const placed = withTurns(operations).map((each) => replaceEqualDeep(known.get(each.frame.id), each))
+  return {
+    operations: before && shallow(before.operations, placed) ? before.operations : placed,
+    drafts: replaceEqualDeep(before?.drafts, rowsOf<SavedDraft>(rows, 'draft')),
+    attachments: replaceEqualDeep(before?.attachments, attachments),
+    ...{ isLoaded, status },
+  }
 }
 
 export class Outbox {
@@ -76,8 +85,8 @@ export class Outbox {
     this.loaded = promise
     table.store.subscribe((next, before) => {
       const { isLoaded, status } = next
-      const changed = next.rows === before.rows ? { isLoaded, status } : stateOf(next)
-      this.store.setState(replaceEqualDeep(this.state, { ...this.state, ...changed }), true)
+      const changed = next.rows === before.rows ? { isLoaded, status } : stateOf(next, this.state)
+      if (!shallow(this.state, { ...this.state, ...changed })) this.store.setState(changed)
       if (isLoaded) resolve()
     })
   }

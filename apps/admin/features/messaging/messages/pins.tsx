@@ -1,5 +1,5 @@
 'use client'
-import { withQueuedPins } from '@holdfast/api/client/queued'
+import { queuedPin, withQueuedPins } from '@holdfast/api/client/queued'
 import type { ChannelState } from '@holdfast/api/contract/frames'
 import { plural, t } from '@lingui/core/macro'
 import { ThumbtackIcon } from '@patternfly/react-icons/dist/esm/icons/thumbtack-icon'
@@ -9,7 +9,7 @@ import css from '../../../components/chat/messages.module.css'
 import { Popup } from '../../../components/chat/popup.tsx'
 import { noneWaiting } from '../../../live/live-state.ts'
 import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
-import { type AnyMessage, useQueuedPin } from './queued.tsx'
+import { type AnyMessage, useQueuedChanges } from './queued.tsx'
 import { MessageQuote } from './quote.tsx'
 
 /** Below a pinned message. */
@@ -29,7 +29,7 @@ export function PinItem({ entry }: { entry: AnyMessage }) {
   const messaging = useMessaging()
   const mayPin = useLive((state) => state.channels.get(channel)?.mayPin === true)
   const isStoredPin = useLive((state) => state.channels.get(channel)?.pins?.includes(seq) === true)
-  const isPinned = useQueuedPin(entry) ?? isStoredPin
+  const isPinned = queuedPin(useQueuedChanges(entry), entry) ?? isStoredPin
   const toggle = () => messaging.outbox.change(entry, { t: 'pin', pinned: !isPinned })
   if (!mayPin) return null
   return (

@@ -3,34 +3,38 @@
 import { actsOn, type Identified, queuedPin, queuedRevision } from '@holdfast/api/client/queued'
 import { editedData, type MessageData } from '@holdfast/api/contract/message-data'
 import { t } from '@lingui/core/macro'
+import { useShallow } from 'zustand/react/shallow'
 import css from '../../../components/chat/messages.module.css'
-import { noneWaiting } from '../../../live/live-state.ts'
+import type { WaitingMessage } from '../../../live/outbox/operation.ts'
+import { effectsIn } from '../../../live/outbox/waiting.ts'
 import { useLive } from '../../../live/use-messaging.tsx'
 
 /** A stored or queued message. */
 export type AnyMessage = Identified & { channel: string; body: string; deleted?: true; data?: MessageData }
 
-const useRevision = (message: AnyMessage | null | undefined) =>
-  useLive((state) =>
-    message ? queuedRevision(state.waiting.get(message.channel) ?? noneWaiting, message) : undefined,
+/** The queued operations that change a message. The rest of the queue does not draw it again. */
+export const useQueuedChanges = (message: AnyMessage | null | undefined): WaitingMessage[] =>
+  useLive(
+    useShallow(({ waiting }) =>
+      message
+        ? effectsIn(waiting.get(message.channel)).filter(
+            (each) => each.kind !== 'text' && actsOn(each, message),
+          )
+        : [],
+    ),
   )
-
-/** Whether a queued operation pins or unpins the message; undefined: none does. */
-export const useQueuedPin = (message: AnyMessage) =>
-  useLive((state) => queuedPin(state.waiting.get(message.channel) ?? noneWaiting, message))
 
 /** The message with its queued edit or deletion. */
 export function useRevised<T extends AnyMessage | null | undefined>(message: T): T {
-  const revision = useRevision(message)
+  const changes = useQueuedChanges(message)
+  const revision = message ? queuedRevision(changes, message) : undefined
   if (!message || revision === undefined || message.deleted) return message
   const data = editedData(message.data, revision.data)
   return { ...message, body: revision.body, data, ...(revision.kind === 'delete' && { deleted: true }) }
 }
 
 export function QueuedLabels({ message }: { message: AnyMessage }) {
-  const queue = useLive((state) => state.waiting.get(message.channel) ?? noneWaiting).filter(
-    (each) => each.kind !== 'text' && each.unsent?.turn !== 'stored' && actsOn(each, message),
-  )
+  const queue = useQueuedChanges(message).filter(({ unsent }) => unsent?.turn !== 'stored')
   const kind = queuedRevision(queue, message)?.kind
   const isPinned = queuedPin(queue, message)
   const labels =

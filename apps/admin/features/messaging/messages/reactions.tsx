@@ -1,5 +1,4 @@
 'use client'
-import { actsOn } from '@holdfast/api/client/queued'
 import { type Reaction, withReaction } from '@holdfast/api/contract/reactions'
 import { plural, t } from '@lingui/core/macro'
 import { type ComponentProps, useId, useState } from 'react'
@@ -7,7 +6,7 @@ import { Tooltip } from '../../../components/chat/tooltip.tsx'
 import { formatList } from '../../../lib/format.ts'
 import { useAuthorOf } from '../../../live/people/use-authors.tsx'
 import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
-import type { AnyMessage } from './queued.tsx'
+import { type AnyMessage, useQueuedChanges } from './queued.tsx'
 import css from './reactions.module.css'
 
 /** People named in a reaction's tooltip. */
@@ -22,9 +21,8 @@ export interface ReactionsProps {
 /** A message's stored and queued reactions, and the function that adds or removes the user's own; null where nobody may react. */
 export function useReactions(message: ReactionsProps['entry']) {
   const { channel } = message
-  const queue = useLive((state) => state.waiting.get(channel)) ?? []
-  const reactions = queue
-    .filter((each) => each.kind === 'reaction' && actsOn(each, message))
+  const reactions = useQueuedChanges(message)
+    .filter(({ kind }) => kind === 'reaction')
     .reduce(withReaction, message.reactions ?? [])
   const messaging = useMessaging()
   const me = useLive((state) => state.me?.id ?? '')

@@ -12,7 +12,8 @@ import { reachesHead } from '../../../live/channels/conversation.ts'
 /** The ways into a thread from a message. */
 import { unreadThreadsOf } from '../../../live/channels/preferences.ts'
 import { queuedReplyCount, storedSummary } from '../../../live/channels/reply-counts.ts'
-import { type LiveState, noneWaiting } from '../../../live/live-state.ts'
+import type { LiveState } from '../../../live/live-state.ts'
+import { effectsIn } from '../../../live/outbox/waiting.ts'
 import { useLive, useMessaging } from '../../../live/use-messaging.tsx'
 import { DraftMark, threadPlace, useHasDraft } from './draft-mark.tsx'
 import type { AnyMessage } from './queued.tsx'
@@ -33,7 +34,7 @@ export function useIsThreadRoot(message: MessageRef): boolean {
 /** The node finds the root of a stored message; a queued reply is followed through the queue first. */
 export function openThread({ waiting }: LiveState, entry: AnyMessage): void {
   let message = refOf(entry)
-  for (const queued of (waiting.get(entry.channel) ?? noneWaiting).toReversed())
+  for (const queued of effectsIn(waiting.get(entry.channel)).toReversed())
     if (typeof message !== 'number' && isSameMessage(queued, message))
       message = queued.queued ?? queued.target ?? message
   const named: Record<string, string> =
@@ -74,7 +75,7 @@ function summaryIn({ conversations }: LiveState, root: Entry) {
 function countIn(state: LiveState, root: Entry): number {
   const entries = state.conversations.get(root.channel)?.entries
   if (entries === undefined || root.target !== undefined) return 0
-  const queue = state.waiting.get(root.channel) ?? noneWaiting
+  const queue = effectsIn(state.waiting.get(root.channel))
   return (summaryIn(state, root)?.replies ?? 0) + queuedReplyCount(entries, root, queue)
 }
 

@@ -1,4 +1,5 @@
 'use client'
+import { actsOn } from '@holdfast/api/client/queued'
 import { fileNames } from '@holdfast/api/contract/file-name'
 import type { Entry } from '@holdfast/api/contract/frames'
 import { t } from '@lingui/core/macro'
@@ -11,6 +12,7 @@ import { useLongPressFocus } from '../../../components/chat/use-long-press.ts'
 import { isAlarmMessage } from '../../../live/alarms/alarm.ts'
 import { preferencesOf } from '../../../live/channels/preferences.ts'
 import type { ChannelReceipts } from '../../../live/channels/receipts.ts'
+import { effectsIn } from '../../../live/outbox/waiting.ts'
 import type { Author } from '../../../live/people/author.tsx'
 import { useEntryText } from '../../../live/use-entry-text.ts'
 import { useLive } from '../../../live/use-messaging.tsx'
@@ -115,7 +117,7 @@ export const Message = memo(function Message(stored: MessageProps) {
   // Few messages have marks, so 1 subscription replaces those of their components.
   const hasReceipts = useLive(
     (state) =>
-      state.waiting.has(entry.channel) ||
+      effectsIn(state.waiting.get(entry.channel)).some((each) => actsOn(each, entry)) ||
       state.channels.get(entry.channel)?.pins?.includes(entry.seq) === true ||
       preferencesOf(state, entry.channel).saved?.includes(entry.seq) === true,
   )

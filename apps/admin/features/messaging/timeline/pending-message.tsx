@@ -2,6 +2,7 @@
 import { fileNames } from '@holdfast/api/contract/file-name'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
+import { memo, useState } from 'react'
 import css from '../../../components/chat/messages.module.css'
 import { useLongPressFocus } from '../../../components/chat/use-long-press.ts'
 import { isAlarmMessage } from '../../../live/alarms/alarm.ts'
@@ -86,11 +87,14 @@ interface WaitingMessageProps {
 }
 
 /** A message that is queued in this browser or at this site. */
-export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }: WaitingMessageProps) {
+export const WaitingMessage = memo(function WaitingMessage(props: WaitingMessageProps) {
+  const { entry: queued, author, mine, mayPost, actions } = props
   const { files = [], unsent } = queued
   const { MessageAlarm, AckRequested } = useAlarmSlots()
   const entry = useRevised<Waiting & AnyMessage>(queued)
   const longPress = useLongPressFocus()
+  // All rows of a queue are rendered, and a toolbar has more elements than its message.
+  const [hasTools, setHasTools] = useState(false)
   const text = useEntryText(entry.body, entry)
   const answered = entry.queued ?? entry.target
   const isAlarm = unsent === undefined && isAlarmMessage(entry)
@@ -103,10 +107,14 @@ export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }
     </div>
   )
   return (
+    // biome-ignore lint/a11y/noStaticElementInteractions: the handlers only render the buttons inside
     <div
       className={`${css.message} ${css.opens}`}
       data-queued={messageKey(entry)}
-      tabIndex={-1}
+      // biome-ignore lint/a11y/noNoninteractiveTabindex: the focus brings up its buttons
+      tabIndex={0}
+      onFocus={() => setHasTools(true)}
+      onPointerOver={() => setHasTools(true)}
       {...longPress}
     >
       <div className={css.gutter}>
@@ -147,7 +155,7 @@ export function WaitingMessage({ entry: queued, author, mine, mayPost, actions }
         {unsent ? <UnsentStatus unsent={unsent} onCancel={() => actions.remove(entry)} /> : <AtSite />}{' '}
         <QueuedLabels message={entry} />
       </div>
-      {isOpen && <MessageTools entry={entry} active mayReply={mayPost} actions={actions} />}
+      {isOpen && hasTools && <MessageTools entry={entry} active mayReply={mayPost} actions={actions} />}
     </div>
   )
-}
+})

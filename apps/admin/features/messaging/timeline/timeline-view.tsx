@@ -53,8 +53,7 @@ interface TimelineViewProps {
   /** Whether an urgent message in view counts as opened. */
   isAttended: boolean
   conversation: Conversation
-  /** Own messages that are not known to be stored. */
-  /** Operations that are queued at this site. */
+  /** Operations that are queued in the outbox or at this site. */
   waiting: readonly Waiting[]
   me: string
   authorOf: (id: string) => Author
