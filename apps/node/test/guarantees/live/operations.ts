@@ -54,6 +54,7 @@ export const operations: Operations = {
     const until = new Date(Date.now() + 3_600_000).toISOString()
     await owner(s).duty.addOverride.mutate({ role: `duty-${deviceChannel}`, people: [staff.owner], until })
   },
+  allowGaps: (s) => owner(s).duty.update.mutate({ role: `duty-${deviceChannel}`, allowsGaps: true }),
   createGrant: (s) => owner(s).grants.create.mutate({ call: { action: 'cluster.renewKeys', input: {} } }),
   takeCheckpoint: (s) => owner(s).audit.takeCheckpoint.mutate(),
   requestCertificate: (s) =>
