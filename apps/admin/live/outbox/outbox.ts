@@ -67,6 +67,7 @@ export class Outbox {
   /** When the user last acted in this tab, by `performance.now()`. */
   actedAt = 0
   readonly #table: SharedTable
+  #isConnected = false
   /** Later than every queued operation, also if the clock was set back since. */
   readonly #now = () => Math.max(Date.now(), (this.state.operations.at(-1)?.at ?? 0) + 1)
   readonly nextId: () => string = createMessageIds({
@@ -86,7 +87,9 @@ export class Outbox {
     table.store.subscribe((next, before) => {
       const { isLoaded, status } = next
       const changed = next.rows === before.rows ? { isLoaded, status } : stateOf(next, this.state)
+      const { operations } = this.state
       if (!shallow(this.state, { ...this.state, ...changed })) this.store.setState(changed)
+      if (!this.#isConnected && operations !== this.state.operations) this.#keepSent(operations)
       if (isLoaded) resolve()
     })
   }
@@ -185,8 +188,32 @@ export class Outbox {
     const operation = this.find(id)
     if (operation === undefined) return
     this.remove(id)
+    this.#showStored(operation)
+  }
+
+  /** Entries come only over a connection. Without one, a sent message would vanish from the screen as if it were lost. */
+  setConnected(isConnected: boolean): void {
+    this.#isConnected = isConnected
+    for (const { frame } of this.state.stored) this.#awaitEntry(frame.id)
+  }
+
+  #showStored(operation: UnsentOperation): void {
     this.store.setState({ stored: [...this.state.stored, { ...operation, turn: 'stored' }] })
-    setTimeout(() => this.remove(id), entryWaitMs)
+    this.#awaitEntry(operation.frame.id)
+  }
+
+  #awaitEntry(id: string): void {
+    if (this.#isConnected) setTimeout(() => this.#isConnected && this.remove(id), entryWaitMs)
+  }
+
+  /** Keeps showing the messages that another tab has sent. It replaces a withdrawn one with a deletion. */
+  #keepSent(before: readonly UnsentOperation[]): void {
+    const known = new Set(
+      this.state.operations.flatMap(({ frame }) => [frame.id, frame.t === 'delete' && frame.queued?.id]),
+    )
+    for (const each of before)
+      if (each.frame.t === 'send' && each.turn !== 'failed' && !known.has(each.frame.id))
+        this.#showStored(each)
   }
 
   /** Gives up a message, with the changes to it. Its replies stay, as ordinary messages. */

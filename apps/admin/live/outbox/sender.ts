@@ -49,6 +49,7 @@ export class Sender {
       outbox.store.subscribe(look),
       client.on('state', () => {
         this.#connectedAt = performance.now()
+        outbox.setConnected(client.state === 'live' || client.state === 'read-only')
         look()
       }),
       client.on('entry', (entry) => outbox.settle([entry])),

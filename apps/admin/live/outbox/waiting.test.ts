@@ -1,4 +1,6 @@
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { SharedTable } from '../../lib/storage/shared-table.ts'
+import { Outbox } from './outbox.ts'
 import { memoryOutbox } from './outbox-fixture.ts'
 import { effectsIn, withOutbox } from './waiting.ts'
 
@@ -22,4 +24,29 @@ test('a queue’s effects on other messages are its replies and changes', () => 
   outbox.add({ t: 'delete', channel: 'pumps', id: 'c', seq: 7 })
   const queue = withOutbox(new Map(), outbox.state, 'me').get('pumps')
   expect(effectsIn(queue).map(({ id }) => id)).toEqual(['b', 'c'])
+})
+
+test('regression: a sent message whose entry has not come stays on the screen through an outage', () => {
+  vi.useFakeTimers()
+  onTestFinished(() => vi.useRealTimers())
+  const table = new SharedTable('me')
+  const outbox = new Outbox('me', table)
+  const shown = () =>
+    (withOutbox(new Map(), outbox.state, 'me').get('pumps') ?? []).flatMap(({ body }) => body || [])
+  for (const id of ['acknowledged', 'sent by another tab', 'withdrawn by another tab'])
+    outbox.add({ t: 'send', channel: 'pumps', id, body: id })
+  outbox.setConnected(true)
+  outbox.markStored('acknowledged')
+  outbox.setConnected(false)
+  table.set('operation sent by another tab', null)
+  outbox.change({ channel: 'pumps', from: 'me', id: 'withdrawn by another tab' }, { t: 'delete' })
+  table.set('operation withdrawn by another tab', null)
+  vi.advanceTimersByTime(3_600_000)
+  expect(shown()).toEqual(['acknowledged', 'sent by another tab'])
+
+  outbox.setConnected(true)
+  outbox.settle([{ from: 'me', id: 'acknowledged', body: 'acknowledged' }])
+  expect(shown()).toEqual(['sent by another tab'])
+  vi.advanceTimersByTime(1_000)
+  expect(shown()).toEqual([])
 })

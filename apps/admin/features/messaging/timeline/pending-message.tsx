@@ -62,6 +62,7 @@ function UnsentStatus({ unsent, onCancel }: { unsent: UnsentOperation; onCancel:
       </div>
     )
   if (unsent.isAtSite) return <AtSite />
+  if (turn === 'stored' && !isConnected) return <span className={css.subtle}>{t`Stored`}</span>
   const offline = isSaved
     ? t`Queued on this device until the connection is restored`
     : t`Queued in this tab until the connection is restored`
