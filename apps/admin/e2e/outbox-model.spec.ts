@@ -59,7 +59,8 @@ test('the node holds what 2 tabs did through outages and restarts, and their vie
   node,
 }) => {
   test.slow()
-  const random = seededRandom(seedOr(84))
+  // With this seed, the browser restarts offline after a connection that lasted under a second.
+  const random = seededRandom(seedOr(4))
   const pick = (items) => items[Math.floor(random() * items.length)]
   await using cleanup = new AsyncDisposableStack()
   const home = cleanup.use(await mkdtempDisposable(join(tmpdir(), 'holdfast-model-'))).path
@@ -119,12 +120,16 @@ test('the node holds what 2 tabs did through outages and restarts, and their vie
     return message
   }
   const shown = (message) => inBoth((tab) => expect(row(tab, message)).toHaveCount(1))
+  const allStored = () =>
+    inBoth(async (tab) => {
+      await expect(tab.locator('article', { hasText: /(own|edited)-\d/ })).toHaveCount(standing(own).length)
+      await expect(tab.getByText(/queued/i)).toHaveCount(0)
+    })
   const withFile = () => ({ name: `${nextText('file')}.txt`, buffer: Buffer.alloc(300_000, `${made} `) })
   /** A row is replaced when the node stores its message, so the connection is either down or has nothing to do. */
   const onOwn = (act: (tab: Page, message) => Promise<void>) => async (tab: Page) => {
     if (standing(own).length === 0) await shown(await write(tab))
-    if (!line.isCut)
-      await inBoth((each) => expect(each.getByText(/queued|Sending|Waiting for/i)).toHaveCount(0))
+    if (!line.isCut) await allStored()
     await act(tab, pick(standing(own).slice(-4)))
   }
   const post = async (channel, kind = 'other') => {
@@ -202,9 +207,8 @@ test('the node holds what 2 tabs did through outages and restarts, and their vie
       if (wasCut) await actions.outage()
     },
     async outage() {
-      // A tab that is cut off before the other one's entry arrives shows that message only after it has reconnected.
-      if (!line.isCut)
-        await inBoth((each) => expect(each.getByText(/queued|Sending|Waiting for/i)).toHaveCount(0))
+      // A tab that loads during an outage cannot show a stored message whose entry has not arrived.
+      if (!line.isCut) await allStored()
       line.cut()
     },
     recovery: repair,

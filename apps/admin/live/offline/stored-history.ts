@@ -120,6 +120,7 @@ export class StoredHistory {
         this.#isUnsaved = link.state === 'live'
         this.#schedule()
       }
+      if (state.link.state === 'live' && link.state !== 'live') this.#isUnsaved = true
       // Otherwise a reload during the outage would hide the last messages, and bring back the last deleted ones.
       if (this.#isUnsaved && state.link.state !== 'live' && mayStore(this.#person)) this.#write()
       ;({ channels, conversations, link } = state)
@@ -165,8 +166,18 @@ export class StoredHistory {
   #receive(entry: Entry): void {
     const known = this.#conversations.get(entry.channel)
     if (known === undefined || entry.seq <= known.head) return
-    if (entry.seq > known.head + 1) this.#conversations.delete(entry.channel)
-    else this.#conversations.set(entry.channel, trim(receive(known, entry), known.floor))
+    if (entry.seq === known.head + 1)
+      this.#conversations.set(entry.channel, trim(receive(known, entry), known.floor))
+    // A page that is behind stays until it is fetched again, unless its text is known to have changed.
+    else if (entry.kind === 'edit' || entry.kind === 'delete') this.#conversations.delete(entry.channel)
+  }
+
+  /** A short connection can end before the fetch, but has already brought the open conversation up to date. */
+  #takeOpen(): void {
+    const [id = ''] = this.#messaging.loader.recentlyOpened
+    const open = this.#messaging.state.conversations.get(id)
+    if (open && !open.isOffline && reachesHead(open) && open.head > (this.#page(id)?.head ?? 0))
+      this.#conversations.set(id, trim(open, open.floor))
   }
 
   /** The stored page without its expired entries. There is none if its messages have changed without an entry. */
@@ -224,6 +235,7 @@ export class StoredHistory {
     const { me, channels } = this.#messaging.state
     this.#isUnsaved = false
     if (me?.id !== this.#person) return
+    this.#takeOpen()
     const conversations: History['conversations'] = []
     for (const id of channels.keys()) {
       const page = this.#page(id)
