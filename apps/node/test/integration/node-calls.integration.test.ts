@@ -22,9 +22,11 @@ test('programs are not counted as people', async () => {
   })
   await node.connect(await node.signIn('ups'))
   await node.connect(node.owner)
-  expect((await node.status()).people).toBe(1)
-  await eventually('both connections are sampled', async () => (await node.status()).sample.connections === 2)
-  expect((await node.status()).sample.peopleOnline).toBe(1)
+  const { people, now } = await node.status()
+  expect(people).toBe(1)
+  // An earlier sample can count a connection that has not signed in yet.
+  await eventually('the next sample', async () => (await node.status()).sample.at > now)
+  expect((await node.status()).sample).toMatchObject({ connections: 2, peopleOnline: 1 })
 })
 
 test('a restart reloads the settings file, and bad settings leave the node running', async () => {
