@@ -81,7 +81,7 @@ export class Presence {
   isIsolated = false
   /** Hears at once of each change of a person's connections, also of one that is undone before `onChange` reports. */
   onEachChange: (personId: string) => void = () => {}
-  /** Hears of a sign of life once a minute. It changes no state, so clients get no frame. */
+  /** Called at most once a minute when a last-seen time advances. Presence is unchanged, so clients get no frame. */
   onSeen: (personId: string) => void = () => {}
   private changes = 0
   private teller: NodeJS.Timeout | null = null
