@@ -474,6 +474,7 @@ export interface Tables {
     alarmRule: string | null
     heartbeatEveryMs: number | null
     heartbeatSetAt: number | null
+    hasRung: number
     channels: string | null
     snmpUser: string | null
     routes: string | null

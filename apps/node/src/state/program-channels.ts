@@ -22,14 +22,16 @@ export const hasRingingRules = ({ alarmRule, presets, rules }: SourceRecord): bo
 
 /**
  * A request carries its own deadline, so any program that may post can raise an alarm. The exception is a chat bot, which may also read:
- * managers remove it as they do a person, unless its settings show that it raises alarms.
+ * managers remove it as they do a person, unless its settings show that it raises alarms, or it has raised one.
  */
 export function isSource(directory: Lookup, program: PersonRecord): boolean {
+  const source = directory.sources.get(program.id)
   return (
     (program.can?.includes('post') === true && !program.can.includes('read')) ||
     isRouted(program) ||
     hasHeartbeat(directory, program) ||
-    hasRingingRules(directory.sources.get(program.id))
+    hasRingingRules(source) ||
+    source.hasRung
   )
 }
 

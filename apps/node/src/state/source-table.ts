@@ -26,6 +26,8 @@ export interface SourceRecord extends SourceSettings {
   heartbeatEveryMs: number | null
   /** When the heartbeat was set or removed; null: it never had one. The alarm of a removed heartbeat may still be active. */
   heartbeatSetAt: number | null
+  /** A chat bot has raised an alarm, which makes it a source. */
+  hasRung: boolean
   /** The IDs of its assigned channels; null: it has no list. See `program-channels.ts`. */
   channels: string[] | null
   /** An edge node cannot decrypt the core's passwords, so it has derived keys instead. */
@@ -36,7 +38,7 @@ export interface SourceRecord extends SourceSettings {
 
 /** The record of an account without a row. */
 export const defaultSource: SourceRecord = {
-  ...{ version: 0, rules: [], presets: [], keysSpanTopics: true, alarmRule: null },
+  ...{ version: 0, rules: [], presets: [], keysSpanTopics: true, alarmRule: null, hasRung: false },
   ...{ heartbeatEveryMs: null, heartbeatSetAt: null, channels: null, snmpUser: null, routes: [] },
 }
 
@@ -91,6 +93,7 @@ export class SourceTable {
     const record: SourceRecord = {
       ...defaultSource,
       ...{ version, keysSpanTopics: Boolean(keysSpanTopics), heartbeatEveryMs, heartbeatSetAt },
+      hasRung: Boolean(row.hasRung),
       ...(isLog !== null && { isLog: Boolean(isLog) }),
       ...(encoding !== null && { encoding }),
     }

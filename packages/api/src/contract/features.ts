@@ -23,6 +23,8 @@ export const features = {
   delegatedSpool: '0.6.0',
   /** The state machine makes a forward's quote, and keeps it current. */
   forwards: '0.6.0',
+  /** A chat bot becomes a source with its first alarm. */
+  rungSources: '0.6.0',
   /** Imports and update bundles are uploaded with tus. */
   tusUploads: '0.6.0',
   /** An unread thread has `since`, can be read in part, and follows a mention or a last file that is removed. */

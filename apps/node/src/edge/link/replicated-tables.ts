@@ -220,7 +220,7 @@ const records = {
       'snmpUser',
       'routes',
     ],
-    excluded: ['version', 'examples'],
+    excluded: ['version', 'examples', 'hasRung'],
   },
   // The text may come from a channel that the edge node does not replicate.
   wording: {

@@ -28,8 +28,11 @@ import { type Actor, systemActor } from '../commands.ts'
 import type { Participant } from '../conversation.ts'
 import type { ChannelRecord, PersonRecord } from '../directory.ts'
 import { maySilence, withSilence } from '../duty/silences.ts'
+import { coreSupports } from '../feature-gates.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
 import type { Operation } from '../operations/codec.ts'
+import { isSource } from '../program-channels.ts'
+import { storeSource } from '../store-setting.ts'
 import { archiveAcknowledgements, recordChange } from './alarm-timeline.ts'
 import type { Stored } from './entries.ts'
 import { announceCancellation, announceCorrection, announceDeletion } from './escalation-updates.ts'
@@ -145,9 +148,17 @@ export function withAlarm(
   const { onShift: _, ...data } = operation.data
   const stored = append({ ...data, ...alarms.rules.joinData(message) })
   const hasOpened = !stored.duplicate && alarms.rules.post(message) === message.id
+  if (hasOpened && channel.kind !== 'direct') protectAsSource(applying, person)
   if (hasOpened && alarms.countOpen(message) > alarmLimits.openAlarms)
     alarms.rules.close(alarms.leastUrgent(message, message.id)?.id ?? '', 'expired', applying.at, null)
   return stored
+}
+
+/** From its first alarm, a chat bot is guarded like any source. This is stored, because retention removes the alarm. */
+function protectAsSource(applying: Applying, sender: PersonRecord): void {
+  const { directory } = applying
+  if (sender.can !== null && !isSource(directory, sender) && coreSupports(directory, 'rungSources'))
+    storeSource(applying, sender.id, { hasRung: true })
 }
 
 /** @param position the sequence of the edit, which has changed the text of its target */

@@ -143,6 +143,7 @@ describe('disconnecting a source', () => {
     ['an outgoing webhook', { can: ['read'], pushTo: 'https://tannoy.internal/' }],
     ['a program with a heartbeat', {}, withHeartbeat],
     ['an incoming webhook that has not rung yet', {}],
+    ['a chat bot that has raised an alarm', chatBot, (site, bot, fire) => site.raise(bot, fire, 'pump')],
     ['a chat bot with a heartbeat', chatBot, withHeartbeat],
     [
       'a chat bot with an alarm rule',

@@ -11,6 +11,7 @@ CREATE TABLE "source" (
     "alarmRule" TEXT,
     "heartbeatEveryMs" BIGINT,
     "heartbeatSetAt" BIGINT,
+    "hasRung" BOOLEAN NOT NULL DEFAULT false,
     "channels" TEXT,
     "snmpUser" TEXT,
     "routes" TEXT
