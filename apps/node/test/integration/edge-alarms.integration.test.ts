@@ -160,8 +160,9 @@ test('during an outage, every input shows its alarm at the site, and the core st
 
   await shows('syslog', syslog('syslog'))
   const trap = ['', '1.3.6.1.4.1.99999.0.1']
-  await shows('v1', snmp('snmptrap', ['-v1', '-cany'], ['1.3.6.1.4.1.99999', here, '6', '1', ''], 'v1'))
-  await shows('v2c', snmp('snmpinform', ['-v2c', '-cany', '-t10'], trap, 'v2c'))
+  // The source has an SNMPv3 user, so these are not posted.
+  await snmp('snmptrap', ['-v1', '-cany'], ['1.3.6.1.4.1.99999', here, '6', '1', ''], 'v1')
+  await snmp('snmptrap', ['-v2c', '-cany'], trap, 'v2c')
   const v3 = `-v3 -t10 -u monitor -l authPriv -a SHA -A ${snmpPasswords.auth} -x AES -X ${snmpPasswords.priv}`
   await shows('v3', snmp('snmpinform', v3.split(' '), trap, 'v3'))
   const mail = [

@@ -277,24 +277,29 @@ test('the command sets a user, whose passwords stay secret and survive a restart
     [v3('sha', 'aes', { ...right, priv: 'wrong-secret' }), 'Decryption error'],
     [v3('sha', 'aes', { ...right, user: 'nobody' }), 'Unknown user name'],
     [['-v3', '-u', 'monitor', '-l', 'noAuthNoPriv'], 'Unsupported security level'],
+    [['-v3', '-u', 'anyone', '-l', 'noAuthNoPriv'], 'Unknown user name'],
   ]
   for (const [options, error] of refusals)
     await expect(send('snmpinform', [...options, '-t10'])).rejects.toMatchObject({
       stderr: expect.stringContaining(error),
     })
   await eventually('the log names the cause', () => node.log.includes('wrong authentication password'))
+  await send('snmptrap', ['-v2c', '-cany'], ...saying('forged'))
   const accepted = {
     discovered: v3('sha', 'aes'),
     configured: [...v3('sha', 'aes'), '-e', '0x8000000004686f6c6466617374'],
-    noAuthNoPriv: ['-v3', '-u', 'anyone', '-l', 'noAuthNoPriv'],
-    v2c: ['-v2c', '-cany'],
   }
   for (const [text, options] of Object.entries(accepted))
     await send('snmpinform', [...options, '-t10'], ...saying(text))
-  expect(await posted(4)).toEqual(Object.keys(accepted).map(trapOf))
+  expect(await posted(2)).toEqual(Object.keys(accepted).map(trapOf))
+  expect((await node.owner.api.alerts.list.query()).alerts).toContainEqual(
+    expect.objectContaining({ level: 'alert', code: 'input-dropped:ups-2' }),
+  )
 
   expect(await holdfast('token', 'snmp-user', 'ups-2', '--remove', ...own)).toMatchObject({ code: 0 })
   await expect(send('snmpinform', [...v3('sha', 'aes'), '-t10'])).rejects.toThrow('Unknown user name')
+  await send('snmpinform', ['-v3', '-u', 'anyone', '-l', 'noAuthNoPriv', '-t10'], ...saying('noAuthNoPriv'))
+  expect(await posted(1)).toEqual([trapOf('noAuthNoPriv')])
   await node.stop()
   const stored = readdirSync(node.dataDir, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())

@@ -30,7 +30,7 @@ export type { DropReason }
 /** The explanation in the alert about a known device; null: none of its alarms is lost. The log's detail is not used, because it can quote the input. */
 const causes: Record<Exclude<DropReason, 'not-stored'>, NodeText | null> = {
   'unknown-sender': null,
-  unauthenticated: msg`The SNMPv3 user, password or security level is wrong.`,
+  unauthenticated: msg`The SNMP version, or the SNMPv3 user, password or security level, is wrong.`,
   'too-many-connections': msg`There are too many connections.`,
   'refused-envelope': msg`An SMTP command was refused, or the connection timed out.`,
   malformed: msg`The input is unreadable, or the connection failed.`,
@@ -42,6 +42,9 @@ const causes: Record<Exclude<DropReason, 'not-stored'>, NodeText | null> = {
   truncated: msg`The text was truncated.`,
   attachment: msg`An attachment was not stored.`,
 }
+
+/** A whole report is gone, and its sender may not notice. */
+const losesAlarm: ReadonlySet<DropReason> = new Set(['not-stored', 'unauthenticated'])
 
 type Origin = Sender & { programId?: string | undefined }
 
@@ -103,7 +106,7 @@ export class Drops {
     if (programId !== undefined && cause !== null)
       this.#alerts.dropped(
         programId,
-        reason === 'not-stored' ? 'alert' : 'warning',
+        losesAlarm.has(reason) ? 'alert' : 'warning',
         joinTexts([`${sender}, ${protocol}`, cause], ': '),
       )
     const earlier = this.#lines.get(keyOf(address))

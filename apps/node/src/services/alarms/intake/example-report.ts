@@ -18,13 +18,15 @@ export function reportOfExample({ text, severity = 'normal', fields = {} }: Sour
 
 /** A rule's phrases may include the envelope. */
 function reportOfText(text: string, { trap = '', host, tag }: ReportFields): Report {
-  const sender = /^[\d.]+$/.test(trap) ? `Trap ${trap}` : tag && [host, tag].filter(Boolean).join(' ')
+  const isVendorTrap = /^[\d.]+$/.test(trap)
+  const sender = isVendorTrap ? `Trap ${trap}` : tag && [host, tag].filter(Boolean).join(' ')
   const envelope = sender ? `${sender}: ` : ''
   const body = text.startsWith(envelope) ? text.slice(envelope.length) : text
   return {
     text: envelope + body,
     envelopeLength: envelope.length,
     priority: 'normal',
+    ...(isVendorTrap && { isUnrated: true }),
     fields: fieldsOfLines(body),
   }
 }

@@ -53,14 +53,21 @@ interface ScopedPdu {
 }
 
 /**
- * @param userOf returns the SNMPv3 user of the sender's program
+ * @param userOf returns the SNMPv3 user of the sender's program. If it has one, only that user's messages are accepted.
  * @throws MalformedSnmp
  */
 export function openMessage(datagram: Buffer, userOf: () => SnmpCredentials | null): Opened {
   const reader = new BerReader(datagram).sequence()
   const version = reader.integer()
-  if (version === 3) return openV3(datagram, reader, userOf())
+  const user = userOf()
+  if (version === 3) return openV3(datagram, reader, user)
   if (version !== 0 && version !== 1) throw new MalformedSnmp(`the version field is ${version}`)
+  if (user !== null)
+    return {
+      kind: 'unauthenticated',
+      detail: `SNMPv${version === 0 ? '1' : '2c'}: the source has an SNMPv3 user, so it must use SNMPv3`,
+      reply: null,
+    }
   const header = [encodeInteger(version), encode(tags.octets, reader.octets())]
   return { kind: 'pdu', pdu: reader.next(), wrap: (reply) => encode(tags.sequence, ...header, reply) }
 }
@@ -91,10 +98,9 @@ function openV3(datagram: Buffer, reader: BerReader, user: SnmpCredentials | nul
     const own = { id: ownEngineId, boots: 1, time: 1 }
     return { kind: 'discovery', reply: reportOf(counters.unknownEngine, { engine: own }) }
   }
-  if (user === null || !userName.equals(Buffer.from(user.name))) {
-    if (level === 0 && plain !== null) return accept(plain, null)
-    return refuse(counters.unknownUser, 'unknown user; set it with holdfast token snmp-user')
-  }
+  if (user === null && level === 0 && plain !== null) return accept(plain, null)
+  if (user === null || !userName.equals(Buffer.from(user.name)))
+    return refuse(counters.unknownUser, 'unknown user; set it with holdfast equipment snmp-user')
   if (level !== (user.priv ? flags.auth | flags.priv : flags.auth))
     return refuse(
       counters.unsupportedLevel,

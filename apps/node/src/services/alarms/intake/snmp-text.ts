@@ -37,6 +37,7 @@ export function alarmOfTrap(trap: Notification, decoder = new Decoder()): Alarm 
     text: values.length === 0 ? name : `${name}: ${values.join(', ')}`,
     ...(!known && values.length > 0 && { envelopeLength: name.length + 2 }),
     priority: raised ?? usual,
+    ...(!known && { isUnrated: true }),
     fields,
     ...(hasCounter && { activeS: Number(fields.upsSecondsOnBattery) }),
     formerName: formerNameOfTrap(standardOid, interfaceOf(varbinds), varbinds.map(formatValue)),

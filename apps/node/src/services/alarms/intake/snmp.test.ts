@@ -59,7 +59,7 @@ function v1(enterprise: string, agent: string, generic: number, specific: number
   return encode(tags.sequence, encodeInteger(0), text('public'), encode(pduTags.trapV1, ...fields, list([])))
 }
 
-function receiving(store: () => Promise<boolean> = async () => true, known: SnmpUser | null = user) {
+function receiving(store: () => Promise<boolean> = async () => true, known: SnmpUser | null = null) {
   const [alarms, drops]: [Alarm[], string[]] = [[], []]
   const receiver = new SnmpReceiver({
     take: (alarm) => {
@@ -74,9 +74,9 @@ function receiving(store: () => Promise<boolean> = async () => true, known: Snmp
 }
 
 async function alarmOf(datagram: Buffer): Promise<Alarm | undefined> {
-  const { receive, alarms } = receiving()
+  const { receive, alarms } = receiving(undefined, datagram === v3Trap ? user : null)
   expect(await receive(datagram)).toBeNull()
-  return alarms.map(({ fields: _, formerName: __, ...alarm }) => alarm)[0]
+  return alarms.map(({ fields: _, formerName: __, isUnrated: ___, ...alarm }) => alarm)[0]
 }
 
 test('the uptime identifies an event, except during start-up', async () => {
@@ -206,6 +206,25 @@ test.each<[string, SnmpUser | null]>([
   expect(drops).toEqual([expect.stringContaining(`unauthenticated: SNMPv3 user "monitor": ${problem}`)])
 })
 
+test.each([
+  ['SNMPv1', v1(maker, '0a000001', 6, 1)],
+  ['SNMPv2c', v2c(`${ups}.2.4`, lowBattery, { tag: pduTags.inform })],
+])('a source with an SNMPv3 user cannot be impersonated by %s', async (version, datagram) => {
+  const { receive, alarms, drops } = receiving(undefined, user)
+  expect([await receive(datagram), alarms]).toEqual([null, []])
+  expect(drops).toEqual([`unauthenticated: ${version}: the source has an SNMPv3 user, so it must use SNMPv3`])
+})
+
+test("a vendor's trap rings under any lowest priority, until a rule decides it", async () => {
+  const { receive, alarms } = receiving()
+  for (const oid of [`${maker}.0.1`, `${maker}.0.2`, '1.3.6.1.6.3.1.1.5.1']) await receive(v2c(oid))
+  const alarmRule = { ack: { withinMs: 60_000, from: 'any' }, minPriority: 'urgent' } as const
+  const rules = [{ when: { fields: [{ name: 'trap', values: [`${maker}.0.2`] }] }, do: 'post' as const }]
+  const source = { rules, presets: [], keysSpanTopics: false, alarmRule }
+  expect(alarms.map((alarm) => decide(source, alarm).action)).toEqual(['ring', 'post', 'post'])
+  expect(decide({ ...source, alarmRule: null }, alarms[0] as Alarm).action).toBe('post')
+})
+
 test('a damaged datagram is posted, dropped or answered, and never crashes the receiver', async () => {
   const samples = [
     v2c(`${ups}.2.3`, lowBattery, { tag: pduTags.inform }),
@@ -217,7 +236,7 @@ test('a damaged datagram is posted, dropped or answered, and never crashes the r
     fc.property(fc.constantFrom(...samples), damage, async (sample, changes) => {
       const datagram = Buffer.from(sample)
       for (const [at, byte] of changes) datagram[at % datagram.length] = byte
-      const { receive, alarms, drops } = receiving()
+      const { receive, alarms, drops } = receiving(undefined, sample === v3Trap ? user : null)
       const reply = await receive(datagram)
       expect(alarms.length + drops.length).toBeLessThan(2)
       expect(alarms.length + drops.length === 1 || reply !== null).toBe(true)

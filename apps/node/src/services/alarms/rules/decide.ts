@@ -131,7 +131,7 @@ const keyOf = (name: string | undefined): FaultKey | undefined => (name === unde
 
 function actionOf(
   source: Source,
-  { ack, isClear, isUnreadable, priority, severity = priority }: Report,
+  { ack, isClear, isUnreadable, isUnrated, priority, severity = priority }: Report,
   chosen: Listed | undefined,
   format: Listed | undefined,
 ): Pick<Decision, 'action' | 'rule'> {
@@ -147,7 +147,7 @@ function actionOf(
     return { action: 'ring', rule: { origin: alarmRule ? 'alarm-rule' : 'default' } }
   if (severity === 'low' && isLogSource(source)) return { action: 'ignore', rule: { origin: 'default' } }
   const rank = severities.indexOf(severity === 'low' ? 'normal' : severity)
-  return alarmRule && rank >= severities.indexOf(alarmRule.minPriority)
+  return alarmRule && (isUnrated || rank >= severities.indexOf(alarmRule.minPriority))
     ? { action: 'ring', rule: { origin: 'alarm-rule' } }
     : { action: 'post', rule: { origin: 'default' } }
 }

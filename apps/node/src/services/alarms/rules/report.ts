@@ -24,6 +24,8 @@ export interface Report
   priority: Priority
   /** The sender's own, where it differs from `priority`. */
   severity?: Severity | undefined
+  /** The node cannot tell how severe it is, as with a vendor's trap, so `priority` is no reason to keep it from ringing. */
+  isUnrated?: true | undefined
   /** The same on a finer scale, from 0 to 15, if the protocol has one. */
   level?: number | undefined
   fields?: ReportFields | undefined
