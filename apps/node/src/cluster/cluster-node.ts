@@ -16,7 +16,8 @@ import { RaftProbe } from '../log/etcd/raft-probe.ts'
 import type { FacilityTime } from '../log/facility-time.ts'
 import { type PeerAddress, PeerClient } from '../peer/peer-client.ts'
 import { PeerLinks } from '../peer/peer-links.ts'
-import { PeerServer, type PeerStream } from '../peer/peer-server.ts'
+import type { PeerStream } from '../peer/peer-server.ts'
+import { PeerServers } from '../peer/peer-servers.ts'
 import { SnapshotMaker } from '../peer/snapshot-maker.ts'
 import { downloadSnapshot } from '../peer/snapshot-receiver.ts'
 import { raftUrl } from '../platform/addresses.ts'
@@ -31,6 +32,7 @@ import { MemberKeys } from './key-rotation/member-keys.ts'
 import { LeaderTasks } from './leader-tasks.ts'
 import { Attendance } from './membership/attendance.ts'
 import { knownMembers } from './membership/known-members.ts'
+import type { ListenAddresses } from './membership/listen-addresses.ts'
 import { MemberVersions } from './membership/member-versions.ts'
 import { OwnAddress } from './membership/own-address.ts'
 import { OwnRow } from './membership/own-row.ts'
@@ -56,6 +58,7 @@ export interface ClusterNodeOptions {
   folder: DataFolder
   membership: Membership
   config: Config
+  listenAddresses: ListenAddresses
   version: string
   versionGuard: VersionGuard
   clock: Clock
@@ -90,7 +93,7 @@ export class ClusterNode {
   readonly positions: RaftPositions
   readonly check: RaftCheck
   private readonly divergence: DivergenceWatch
-  private server: PeerServer | null = null
+  private readonly servers = new PeerServers()
   private readonly keys: MemberKeys
   private readonly roster: Roster
   readonly versions: MemberVersions
@@ -134,6 +137,7 @@ export class ClusterNode {
         folder: folder.etcdFolder,
         name: nodeId,
         peerUrl: raftUrl(membership.address, config.raftPort),
+        listenAddresses: () => options.listenAddresses.current().raft,
         raftPort: config.raftPort,
         initialCluster: membership.initialCluster,
         initialState: membership.initialState,
@@ -307,8 +311,7 @@ export class ClusterNode {
       httpsPort,
     })
     logInstallation(this.o.folder.installation, logger)
-    this.server = new PeerServer({
-      host: config.host,
+    await this.servers.start(this.o.listenAddresses.atStart.peerLink, {
       port: config.peerPort,
       material: this.keys.forPeers,
       generation: () => this.generation,
@@ -323,7 +326,6 @@ export class ClusterNode {
       acceptChannel: (socket, from) => this.links.accept(socket, from.nodeId),
       logger,
     })
-    await this.server.start()
     this.duties = new LeaderTasks({
       log: this.log,
       directory: core.directory,
@@ -348,7 +350,7 @@ export class ClusterNode {
     this.probe.stop()
     this.restorer.stop()
     this.links.stop()
-    await this.server?.[Symbol.asyncDispose]()
+    await this.servers[Symbol.asyncDispose]()
     await this.snapshots[Symbol.asyncDispose]()
   }
 
@@ -388,7 +390,7 @@ export class ClusterNode {
     this.roster.remember()
     this.generations.look()
     // Disconnect removed members immediately.
-    this.server?.recheck()
+    this.servers.recheck()
     const { nodes } = this.core?.directory ?? {}
     if (nodes !== undefined && nodes.size > 0 && !nodes.has(this.nodeId) && this.log.ownState === 'online')
       this.fence(removedText, farewellVoteMs)
@@ -396,7 +398,7 @@ export class ClusterNode {
 
   /** Presents the new certificates on new connections. Open ones stay valid, because peers identify this node by its unchanged key. */
   reload(): void {
-    this.server?.reload()
+    this.servers.reload()
   }
 
   /** Fences this node permanently, because its own log shows its removal. @param votesMs how long its etcd keeps voting */
@@ -446,10 +448,11 @@ export class ClusterNode {
   }
 
   private tick(): void {
-    this.server?.recheck()
+    this.servers.recheck()
     this.probe.look()
     if (this.core !== null) this.divergence.look(this.core, this.peers(), this.etcdMembers)
     this.positions.keep()
+    void this.o.listenAddresses.restartIfIncomplete(this.o.restart)
   }
 
   /** Keeps this node's row up to date, and records the events that occurred while the cluster was read-only. */

@@ -166,7 +166,7 @@ export const configSchema = z
       .nullable()
       .default(null)
       .describe(
-        'Host name or address at which other cluster nodes reach this node. It is also added to the certificate. `null`: the address specified when the node joined, or its first LAN address.',
+        'Host name or address at which other cluster nodes reach this node. It is also added to the certificate. `null`: the address specified when the node joined, which by default is its `host` or its first LAN address.',
       ),
     clusterNodes: z
       .array(nodeAddressSchema)

@@ -14,6 +14,16 @@ test('others are told an address that lasts, before one that the machine gave to
 })
 
 test('a given address comes before a configured one', () => {
-  expect(ownAddress('10.0.0.5', '10.0.0.6')).toBe('10.0.0.5')
-  expect(ownAddress(undefined, '10.0.0.6')).toBe('10.0.0.6')
+  const config = { clusterAddress: '10.0.0.6', host: '::' }
+  expect(ownAddress('10.0.0.5', config)).toBe('10.0.0.5')
+  expect(ownAddress(undefined, config)).toBe('10.0.0.6')
+})
+
+test('a node that listens on one address uses another local one only if it is configured', () => {
+  const config = { clusterAddress: null, host: '192.0.2.7' }
+  expect(ownAddress(undefined, config)).toBe('192.0.2.7')
+  expect(() => ownAddress('127.0.0.1', config)).toThrow('listens only on 192.0.2.7')
+  expect(ownAddress('127.0.0.1', { ...config, clusterAddress: '127.0.0.1' })).toBe('127.0.0.1')
+  // The public address of a NAT router.
+  expect(ownAddress('198.51.100.1', config)).toBe('198.51.100.1')
 })

@@ -1,6 +1,7 @@
-import { isIPv6 } from 'node:net'
+import { isIP, isIPv6 } from 'node:net'
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { addressScope } from './address-scope.ts'
 
 /** Host part of a URL. */
 export const urlHost = (address: string): string => (isIPv6(address) ? `[${address}]` : address)
@@ -22,6 +23,16 @@ export function ownInterfaces(): ReturnType<typeof networkInterfaces> {
   return own
 }
 
+/** Every IP address of this machine, including loopback. */
+export const machineAddresses = (): string[] =>
+  Object.values(ownInterfaces()).flatMap((list) => (list ?? []).map(({ address }) => address))
+
+/** Whether the setting `host` stands for all addresses of a family. */
+export const isWildcard = (host: string): boolean => host === '::' || host === '0.0.0.0'
+
+export const isLoopbackHost = (host: string): boolean =>
+  host === 'localhost' || (isIP(host) !== 0 && addressScope(host) === 'loopback')
+
 /** The kernel's index of an interface, which changes if a bond or VLAN is recreated; undefined: it has no IPv6 link-local address. */
 export const interfaceIndex = (addresses: readonly NetworkInterfaceInfo[] = []): number | undefined =>
   addresses.find(({ scopeid }) => scopeid)?.scopeid
@@ -40,11 +51,26 @@ export function lanAddresses(interfaces = ownInterfaces()): string[] {
 }
 
 /**
- * Where the other nodes are to reach this one: as given, as configured, or the first address on the LAN.
- * @throws HoldfastError `bad-request` when there is none
+ * Where the other nodes are to reach this one: as given, as configured, its `host`, or the first address on the LAN.
+ * @throws HoldfastError `bad-request` when there is none, or when `host` excludes the given one
  */
-export function ownAddress(given: string | null | undefined, configured: string | null): string {
-  const address = given ?? configured ?? lanAddresses()[0]
+export function ownAddress(
+  given: string | null | undefined,
+  { clusterAddress, host }: { clusterAddress: string | null; host: string },
+): string {
+  const isOneAddress = !isWildcard(host) && isIP(host) !== 0
+  if (
+    isOneAddress &&
+    given &&
+    given !== host &&
+    given !== clusterAddress &&
+    machineAddresses().includes(given)
+  )
+    throw new HoldfastError(
+      'bad-request',
+      `This node listens only on ${host}. Use that address, or set clusterAddress to ${given} and restart the node.`,
+    )
+  const address = given ?? clusterAddress ?? (isWildcard(host) ? lanAddresses()[0] : host)
   if (address === undefined)
     throw new HoldfastError(
       'bad-request',

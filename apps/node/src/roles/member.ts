@@ -6,8 +6,9 @@ import { InterconnectRotation } from '../cluster/key-rotation/rotation.ts'
 import { MemberAlerts } from '../cluster/member-alerts.ts'
 import { joining, MemberPart, standingOf } from '../cluster/member-part.ts'
 import { clientAddresses, forHost } from '../cluster/membership/client-addresses.ts'
+import { ListenAddresses } from '../cluster/membership/listen-addresses.ts'
+import { missingServices } from '../cluster/membership/member-services.ts'
 import { LeftOut } from '../cluster/raft-safety/left-out.ts'
-import { services } from '../config/config.ts'
 import { makeAuthority } from '../data/authority.ts'
 import type { Membership } from '../data/membership.ts'
 import { peerWatchPart } from '../gateway/live/peer-watch.ts'
@@ -40,16 +41,24 @@ import { Role } from './role.ts'
 import { sharedServices } from './shared-services.ts'
 
 /** A node that shares the log with the other members of a cluster. */
-export function member(options: NodeRoleOptions, membership: Membership): NodeRole {
+export async function member(options: NodeRoleOptions, membership: Membership): Promise<NodeRole> {
   const { host, flags, listeningSockets, restart } = options
-  // Its services cannot be in other processes: these would have to take part in the cluster.
-  const config = { ...options.config, services: [...services] }
   const { folder, clock, machineClock, logger, holds, values, versionGuard, batchFailed } = host
+  // Refusing to start could cost the cluster its quorum.
+  const missing = missingServices(options.config.services)
+  if (missing.length > 0)
+    logger.warn(
+      { services: missing },
+      'a cluster member has no worker processes, so it also runs these services',
+    )
+  const config = { ...options.config, services: [...options.config.services, ...missing] }
+  const listenAddresses = await ListenAddresses.resolve(config.host, membership.address)
   const cluster = new ClusterNode(
     {
       folder,
       membership,
       config,
+      listenAddresses,
       version,
       versionGuard,
       clock: machineClock,
@@ -132,7 +141,7 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
         )
   const memberName = () => core.directory.nodes.get(folder.identity.nodeId)?.name
   const isReachable = (id: string) => cluster.attendance.isThere(id)
-  parts.use([
+  const list = [
     ...coreParts(shared, options, {
       lost,
       files,
@@ -175,7 +184,8 @@ export function member(options: NodeRoleOptions, membership: Membership): NodeRo
     copies,
     new Announced(shared, copies),
     new SharedAddressService({ ...shared, peers: cluster.links }),
-  ])
+  ]
+  parts.use(list, config.services)
   return {
     role: new Role(core, parts),
     port: httpsPort,

@@ -300,7 +300,7 @@ async function nodeRole(options: NodeRoleOptions): Promise<NodeRole> {
   if (membership === null) return single(options)
   // Loaded only by members: a single node never pays for it.
   const { member } = await import('./member.ts')
-  return member(options, membership)
+  return await member(options, membership)
 }
 
 /** Where a node that listens on `host` is reached from its own machine. */

@@ -217,6 +217,7 @@ export function sharedServices(
           nodeId: folder.identity.nodeId,
           httpsPort: httpsPort(),
           address: config.clusterAddress,
+          host: config.host,
         }),
         ...loadBalancerOf(config, httpsPort()),
       ],

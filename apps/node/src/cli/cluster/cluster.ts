@@ -33,7 +33,7 @@ export function clusterCommand(): Command {
         )
         .option(
           '--address <address>',
-          'address at which other nodes reach this node; default: its first LAN address',
+          'address at which other nodes reach this node; default: its host or its first LAN address',
           address,
         )
         .action(create),

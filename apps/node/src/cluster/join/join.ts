@@ -8,6 +8,7 @@ import { ownAddress } from '../../platform/addresses.ts'
 import { Alerts } from '../../platform/alerts.ts'
 import { systemClock } from '../../platform/clock.ts'
 import { version } from '../../platform/version.ts'
+import { assertMemberServices } from '../membership/member-services.ts'
 import { enterCluster } from './admission.ts'
 import { decodeJoinCode } from './join-code.ts'
 import { leaveOriginal } from './leave-original.ts'
@@ -45,8 +46,9 @@ export async function joinCluster(options: JoinOptions): Promise<{ facility: str
         'already-set-up',
         `${folder.path} already contains a node of ${known || 'a cluster'}: choose an empty folder.`,
       )
+    assertMemberServices(config.services)
+    const address = ownAddress(options.address, config)
     leaveIfCopy(folder)
-    const address = ownAddress(options.address, config.clusterAddress)
     const place = {
       nodeName,
       version,

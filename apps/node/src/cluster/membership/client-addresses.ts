@@ -1,6 +1,6 @@
 import type { OtherNode } from '@holdfast/api/contract/services'
 import type { Config } from '../../config/config.ts'
-import { httpsUrl, lanAddresses } from '../../platform/addresses.ts'
+import { httpsUrl, isLoopbackHost, isWildcard, lanAddresses } from '../../platform/addresses.ts'
 import type { Directory } from '../../state/directory.ts'
 import { isSiteHost, ownSiteName } from '../../state/site-names.ts'
 import type { FacilityCode } from '../join/join-code.ts'
@@ -44,12 +44,18 @@ export function codeMembers({ nodes }: Pick<Directory, 'nodes'>, nodeId: string)
 /** Like `codeMembers`, but falls back to this node's own addresses if the facility is a single node. */
 export function reachedAt(
   directory: Pick<Directory, 'nodes'>,
-  { nodeId, httpsPort, address }: { nodeId: string; httpsPort: number; address: string | null },
+  own: { nodeId: string; httpsPort: number; address: string | null; host: string },
 ): FacilityCode['members'] {
+  const { nodeId, httpsPort, address, host } = own
   const members = codeMembers(directory, nodeId)
   if (members.length > 0) return members
-  const own = address === null ? [...lanAddresses(), 'localhost'] : [address]
-  return own.map((each) => ({ address: each, httpsPort }))
+  return (address === null ? addressesAt(host) : [address]).map((each) => ({ address: each, httpsPort }))
+}
+
+function addressesAt(host: string): string[] {
+  if (isWildcard(host)) return [...lanAddresses(), 'localhost']
+  // Other machines reach a node on loopback only through a proxy on its machine.
+  return isLoopbackHost(host) ? [host, ...lanAddresses()] : [host]
 }
 
 /** The load balancer in front of the nodes, for the holders of a code who cannot reach single nodes. */

@@ -203,6 +203,7 @@ function optionsOf(
       folder: join(place.folder, 'etcd'),
       name: place.nodeId,
       peerUrl: url(place),
+      listenAddresses: () => ['127.0.0.1'],
       raftPort: place.raftPort,
       initialCluster: members.map((p) => `${p.nodeId}=${url(p)}`).join(','),
       initialState: 'new',

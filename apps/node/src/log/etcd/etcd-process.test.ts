@@ -17,6 +17,7 @@ async function started(options: { forceNew: boolean }) {
     folder,
     name: 'n_1',
     peerUrl: 'https://127.0.0.1:7446',
+    listenAddresses: () => ['127.0.0.1'],
     raftPort: 7446,
     clientPort: 7445,
     initialCluster: 'n_1=https://127.0.0.1:7446',

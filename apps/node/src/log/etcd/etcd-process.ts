@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
+import { raftUrl } from '../../platform/addresses.ts'
 import { backoffMs } from '../../platform/jobs/backoff.ts'
 import type { Logger } from '../../platform/logger.ts'
 import { ErrorOutput } from './error-output.ts'
@@ -56,6 +57,8 @@ export interface EtcdProcessOptions {
   name: string
   /** URL at which the other members reach it, such as https://10.0.0.1:7446. */
   peerUrl: string
+  /** The IP addresses on which it listens for the other members; read at each start. */
+  listenAddresses: () => readonly string[]
   raftPort: number
   clientPort: number
   /** First start: NAME=URL,NAME=URL. */
@@ -226,7 +229,7 @@ export class EtcdProcess {
   private flags(): string[] {
     const { o } = this
     const clientUrl = `https://127.0.0.1:${o.clientPort}`
-    const anyHost = new URL(o.peerUrl).hostname.startsWith('[') ? '[::]' : '0.0.0.0'
+    const peerUrls = o.listenAddresses().map((address) => raftUrl(address, o.raftPort))
     const keys = (prefix: string) => [
       `--${prefix}cert-file=${o.keyFile}`,
       `--${prefix}key-file=${o.keyFile}`,
@@ -235,7 +238,7 @@ export class EtcdProcess {
     return [
       `--name=${o.name}`,
       `--data-dir=${join(o.folder, 'data')}`,
-      `--listen-peer-urls=https://${anyHost}:${o.raftPort}`,
+      `--listen-peer-urls=${peerUrls.join()}`,
       `--initial-advertise-peer-urls=${o.peerUrl}`,
       `--listen-client-urls=${clientUrl}`,
       `--advertise-client-urls=${clientUrl}`,

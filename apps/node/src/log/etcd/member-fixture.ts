@@ -73,6 +73,7 @@ export async function createMembers(count: number, flags = ''): Promise<TestMemb
         {
           ...place,
           binary,
+          listenAddresses: () => ['127.0.0.1'],
           folder: join(folder, place.name),
           initialCluster: hosts.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(','),
           initialState: 'new',

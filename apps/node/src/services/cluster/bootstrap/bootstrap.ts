@@ -123,7 +123,7 @@ export class Bootstrap implements Part {
     const { config, cluster, clock } = this.#o
     if (this.#invitation === null || clock.monotonic() > this.#invitation.expiresAt) {
       const { requestInvitation } = await import('./other-nodes.ts')
-      const address = ownAddress(null, config.clusterAddress)
+      const address = ownAddress(null, config)
       const node = { nodeName: this.#nodeName, address, raftPort: config.raftPort }
       const invitation = await requestInvitation(step, node, signal)
       this.#invitation = { ...invitation, expiresAt: clock.monotonic() + keyInvitationMs }

@@ -4,6 +4,7 @@ import type { ClusterJoin, ClusterOffer } from '@holdfast/api/contract/cluster'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { isEdgeCode } from '../../../cluster/join/join-code.ts'
 import { openCode } from '../../../cluster/join/sealed-code.ts'
+import { assertMemberServices } from '../../../cluster/membership/member-services.ts'
 import type { Config } from '../../../config/config.ts'
 import type { Authority } from '../../../data/authority.ts'
 import { ownAddress } from '../../../platform/addresses.ts'
@@ -75,12 +76,13 @@ export class Newcomer<Options extends NewcomerOptions> {
     { address: given, ...waiting }: JoinOptions,
   ): Promise<{ facility: string }> {
     const { core, config, httpsPort } = this.o
+    assertMemberServices(config.services)
     // The client of the API is for nodes that meet others for the first time.
     const { enterCluster } = await import('../../../cluster/join/admission.ts')
     const place = {
       nodeName,
       version,
-      address: ownAddress(given, config.clusterAddress),
+      address: ownAddress(given, config),
       httpsPort: httpsPort(),
       peerPort: config.peerPort,
       raftPort: config.raftPort,

@@ -3,6 +3,7 @@ import type { Caller, Origin } from '@holdfast/api/contract/calls'
 import type { ClusterApi, ClusterCreate, ClusterRequest, ClusterView } from '@holdfast/api/contract/cluster'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { checkKeyProof, keyHolder } from '../../../cluster/join/join-key.ts'
+import { assertMemberServices } from '../../../cluster/membership/member-services.ts'
 import { singleView } from '../../../cluster/membership/view.ts'
 import { nextGeneration } from '../../../data/membership.ts'
 import { httpsUrl, ownAddress, raftUrl } from '../../../platform/addresses.ts'
@@ -75,7 +76,8 @@ export class SingleCluster extends Newcomer<SingleClusterOptions> implements Clu
     } catch (cause) {
       throw new HoldfastError('conflict', (cause as Error).message, { cause })
     }
-    const address = ownAddress(value.address, config.clusterAddress)
+    assertMemberServices(config.services)
+    const address = ownAddress(value.address, config)
     const generation = nextGeneration(null)
     const { nodeId } = folder.identity
     await createInterconnect(folder.path, {

@@ -6,7 +6,7 @@ import type { Listeners } from '../../../data/changes.ts'
 import type { News, Part } from '../../../data/part.ts'
 import type { RemoteCore } from '../../../data/standing.ts'
 import type { StateView } from '../../../data/state-view.ts'
-import { httpsUrl } from '../../../platform/addresses.ts'
+import { httpsUrl, isLoopbackHost } from '../../../platform/addresses.ts'
 import { version } from '../../../platform/version.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
 import { restoredFrom } from '../../../state/timelines.ts'
@@ -16,7 +16,7 @@ import type { Peer } from './peer-map.ts'
 
 export interface AnnouncedOptions {
   core: StateView
-  config: Pick<Config, 'beaconPort' | 'publicPort'>
+  config: Pick<Config, 'beaconPort' | 'publicPort' | 'host'>
   nodeSettings: {
     read(): { discovery: DiscoverySettings }
     /** Receives the running discovery, so that changes of the settings take effect. */
@@ -116,6 +116,7 @@ export class Announced implements Part {
       },
       certificate: folder.trust.node.certificate,
       sign: (bytes) => sign('sha256', bytes, { key, dsaEncoding: 'ieee-p1363' }),
+      host: announcedHost(config),
       settings: nodeSettings.read().discovery,
       log: logger,
       others: () => this.#atCore(),
@@ -157,6 +158,11 @@ export class Announced implements Part {
     const { nodeId } = this.#o.core.folder.identity
     return (this.#discovery?.peers() ?? []).map((peer) => peerView(peer, nodeId))
   }
+}
+
+/** A node that listens on loopback and has a `publicPort` announces a proxy on its machine, at all of the machine's addresses. */
+export function announcedHost({ host, publicPort }: Pick<Config, 'host' | 'publicPort'>): string {
+  return isLoopbackHost(host) && publicPort !== 0 ? '::' : host
 }
 
 function peerView(peer: Peer, ownNodeId: string): PeerView {

@@ -53,10 +53,9 @@ export class BeaconService {
   readonly #answersPerSource = new RateLimiter(ANSWERS_PER_SOURCE, systemClock)
   readonly #answers = new RateLimiter(ANSWERS, systemClock)
   readonly #challenges = new RateLimiter(CHALLENGES, systemClock)
-  readonly #ports: { udp4: UdpPort | undefined; udp6: UdpPort | undefined } = {
-    udp4: undefined,
-    udp6: undefined,
-  }
+  /** By local address. */
+  readonly #ports = new Map<string, UdpPort>()
+  #host = '::'
   #links: Link[] = []
   /** Tests for the links of the interfaces that are not announced on. */
   #silent: ((address: string) => boolean)[] = []
@@ -82,18 +81,22 @@ export class BeaconService {
   async configure(
     decisions: readonly InterfaceDecision[],
     staticAddresses: readonly string[],
+    host: string,
   ): Promise<void> {
+    this.#host = host
     this.#active = true
     this.#links = decisions.filter((decision) => decision.announced).map(toLink)
     this.#silent = decisions.filter((decision) => !decision.announced).map(onLinkOf)
     this.#staticAddresses = [...staticAddresses]
     this.#problem = null
-    await this.#openPort('udp4')
-    await this.#openPort('udp6')
+    const addresses = this.#localAddresses()
+    await this.#closePorts((address) => !addresses.includes(address))
+    for (const address of addresses) await this.#openPort(address)
     const zones = this.#links
       .filter((link) => hasIpv6(link.decision))
       .map((link) => `::%${link.decision.name}`)
-    const problems = this.#ports.udp6?.joinGroup(BEACON_GROUP_IPV6, zones) ?? []
+    const group = addresses.find((address) => address === '::' || address.startsWith(BEACON_GROUP_IPV6))
+    const problems = this.#ports.get(group ?? '')?.joinGroup(BEACON_GROUP_IPV6, zones) ?? []
     if (problems.length > 0)
       this.#report(`IPv6 multicast group ${BEACON_GROUP_IPV6} on ${problems.join(', ')}`)
   }
@@ -122,14 +125,11 @@ export class BeaconService {
     this.#links = []
     this.#staticAddresses = []
     this.#problem = null
-    const ports = [this.#ports.udp4, this.#ports.udp6]
-    this.#ports.udp4 = undefined
-    this.#ports.udp6 = undefined
-    await Promise.all(ports.map((port) => port?.close()))
+    await this.#closePorts(() => true)
   }
 
   state(): BeaconState {
-    const open = this.#ports.udp4?.socket !== undefined || this.#ports.udp6?.socket !== undefined
+    const open = this.#ports.values().some((port) => port.socket !== undefined)
     return {
       status: this.#active ? (open ? 'up' : 'failed') : 'off',
       port: this.#options.port,
@@ -143,21 +143,35 @@ export class BeaconService {
     }
   }
 
-  async #openPort(family: 'udp4' | 'udp6'): Promise<void> {
-    if (this.#ports[family]?.socket) return
+  /** A socket that is bound to one address receives no broadcast or multicast, so each of these addresses gets its own. */
+  #localAddresses(): string[] {
+    if (this.#host === '::') return ['0.0.0.0', '::']
+    if (this.#host === '0.0.0.0') return ['0.0.0.0']
+    return [this.#host, ...this.#links.flatMap(({ targets }) => targets)]
+  }
+
+  async #closePorts(isUnwanted: (address: string) => boolean): Promise<void> {
+    const unwanted = [...this.#ports].filter(([address]) => isUnwanted(address))
+    for (const [address] of unwanted) this.#ports.delete(address)
+    await Promise.all(unwanted.map(([, port]) => port.close()))
+  }
+
+  async #openPort(address: string): Promise<void> {
+    if (this.#ports.get(address)?.socket) return
     const port = new UdpPort({
-      family,
+      family: address.includes(':') ? 'udp6' : 'udp4',
+      address,
       port: this.#options.port,
       onDatagram: (datagram, from) => this.#onDatagram(datagram, from),
       onLost: (error) => this.#report(error.message),
     })
     try {
       await port.open()
-      this.#ports[family] = port
+      this.#ports.set(address, port)
     } catch (error) {
       const { code, message } = error as DiscoverySocketError
       // A system without IPv6 is in order; IPv4 alone serves it.
-      if (family === 'udp4' || (code !== 'EAFNOSUPPORT' && code !== 'EADDRNOTAVAIL')) this.#report(message)
+      if (address !== '::' || (code !== 'EAFNOSUPPORT' && code !== 'EADDRNOTAVAIL')) this.#report(message)
     }
   }
 
@@ -240,7 +254,7 @@ export class BeaconService {
 
   async #send(datagram: Buffer | undefined, port: number, address: string): Promise<void> {
     if (!datagram) return
-    const udp = this.#ports[address.includes(':') ? 'udp6' : 'udp4']
+    const udp = this.#ports.get(this.#host === '::' && !address.includes(':') ? '0.0.0.0' : this.#host)
     const code = await (udp?.send(datagram, port, address) ?? 'ENOTCONN')
     if (code === undefined) {
       this.#sent += 1

@@ -10,6 +10,7 @@
 import type { ChildProcess } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
+import { openSockets } from '../../../../test/open-sockets.ts'
 import type { DiscoveryState } from './discovery.ts'
 import { requireTools, TestLan } from './lan-fixture.ts'
 import type { Peer } from './peer-map.ts'
@@ -295,6 +296,19 @@ describe('an edge node', () => {
     })
     // It does not take its own word for somebody else's.
     expect(hallA.peers.map(({ nodeName }) => nodeName)).not.toContain('home')
+  })
+})
+
+describe('a node that listens on one address', () => {
+  it.each([
+    ['10.77.0.1', 'desk', ['udp 10.77.0.1:7447', 'udp 10.77.0.255:7447', 'udp 224.0.0.251:5353']],
+    ['fd77::1', 'six', ['udp [fd77::1]:7447', 'udp [ff12::7447]%lan0:7447']],
+  ])('is found at %s, and opens no socket on another', async (host, client, sockets) => {
+    await lan.stop(hallA.child)
+    hallA = new TestNode(lan, 'hall-a', {}, { host })
+    await waitFor(() => expect(openSockets(hallA.child.pid ?? 0)).toEqual(sockets))
+    const peers = await discoverFrom(client, { timeoutMs: 10_000, find: 1, mdns: false })
+    expect(peers).toMatchObject([{ nodeName: 'hall-a', verified: true, addresses: [host] }])
   })
 })
 

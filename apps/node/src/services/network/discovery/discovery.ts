@@ -17,7 +17,7 @@ import { interfaceIndex } from '../../../platform/addresses.ts'
 import { announcementOf, beaconFields, type DiscoveryIdentity, infoOf } from './announcement.ts'
 import { type CertificateIdentity, certificateIdentity, type Sign, type VerifiedBeacon } from './beacon.ts'
 import { BEACON_PORT, BeaconService, type BeaconState } from './beacon-service.ts'
-import { decideInterfaces, type InterfaceDecision, readInterfaces } from './interfaces.ts'
+import { decideInterfaces, type InterfaceDecision, limitToHost, readInterfaces } from './interfaces.ts'
 import { MDNS_PORT, type MdnsAnnouncement } from './mdns.ts'
 import { MdnsService, type MdnsState } from './mdns-service.ts'
 import { PEERS_MAX, type Peer, PeerMap, type Sighting } from './peer-map.ts'
@@ -45,6 +45,8 @@ export type DiscoveryOptions = {
   certificate: string | Buffer
   /** Signs with that certificate's private key: SHA-256, IEEE P1363. */
   sign: Sign
+  /** The address or name on which the node listens. Discovery uses no other. Default: all addresses. */
+  host?: string
   settings: DiscoverySettings
   log: DiscoveryLog
   /** SHA-256 (hex) of the public key that the cluster knows for a node id; undefined when it knows no such node. */
@@ -85,6 +87,8 @@ export class Discovery {
   readonly #now: () => number
   readonly #intervals: { beaconMs: number; mdnsQueryMs: number; rescanMs: number }
   #settings: DiscoverySettings
+  /** The IP address of `host`. */
+  #host: string
   #running = false
   #interfaces: InterfaceDecision[] = []
   #indexes = new Map<string, number | undefined>()
@@ -101,6 +105,7 @@ export class Discovery {
   constructor(options: DiscoveryOptions) {
     this.#options = options
     this.#settings = options.settings
+    this.#host = options.host ?? '::'
     this.#identity = certificateIdentity(options.certificate)
     this.#now = options.now ?? Date.now
     this.#intervals = {
@@ -209,11 +214,12 @@ export class Discovery {
   async #apply(): Promise<void> {
     const { enabled, mdns, beacon } = this.#settings
     const active = this.#running && enabled
+    if (active && isIP(this.#host) === 0) this.#host = (await resolve(this.#host))[0] ?? this.#host
     this.#noteInterfaces(this.#decide())
     const staticAddresses = await this.#refreshStatic()
     await this.#closeIfRecreated()
     if (active && beacon) {
-      await this.#beacons.configure(this.#interfaces, staticAddresses)
+      await this.#beacons.configure(this.#interfaces, staticAddresses, this.#host)
       // The sooner others answer, the sooner the list is complete.
       await this.#beacons.announce()
       await this.#beacons.query()
@@ -237,7 +243,8 @@ export class Discovery {
 
   #decide(): InterfaceDecision[] {
     const { table, otherNames } = (this.#options.readInterfaces ?? readInterfaces)()
-    return decideInterfaces(table, this.#settings.interfaces, otherNames)
+    const decisions = decideInterfaces(table, this.#settings.interfaces, otherNames)
+    return decisions.map((decision) => limitToHost(decision, this.#host))
   }
 
   #noteInterfaces(decisions: InterfaceDecision[]): void {

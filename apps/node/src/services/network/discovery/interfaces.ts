@@ -9,7 +9,7 @@ export type InterfaceAddress = { address: string; cidr: string; family: 'IPv4' |
 
 /** Why an interface is or is not announced on; stable, for programs. `reason` says the same for people. */
 export type InterfaceCode =
-  'lan' | 'named' | 'not-named' | 'loopback' | 'virtual' | 'public' | 'no-address' | 'missing'
+  'lan' | 'named' | 'not-named' | 'not-host' | 'loopback' | 'virtual' | 'public' | 'no-address' | 'missing'
 
 /** One row of the table that Settings and `doctor` show. */
 export type InterfaceDecision = {
@@ -101,6 +101,22 @@ function decideByKind(name: string, infos: NetworkInterfaceInfo[], addresses: In
   const local = decisive.find((entry) => entry.scope !== 'loopback')
   if (!local) return no('loopback', 'Loopback: not reachable from other machines.')
   return yes('lan', `${local.address} is a ${scopeText[local.scope]} LAN address.`)
+}
+
+/** Leaves an announced interface only the addresses on which the node listens. @param host an IP address or a wildcard */
+export function limitToHost(decision: InterfaceDecision, host: string): InterfaceDecision {
+  if (host === '::' || !decision.announced) return decision
+  const listened = decision.addresses.filter(({ address, family }) =>
+    host === '0.0.0.0' ? family === 'IPv4' : address === host,
+  )
+  if (listened.length === 0)
+    return { ...decision, ...no('not-host', `The node listens only on ${host} (setting host).`) }
+  // IPv6 multicast needs the link-local address, which is not announced beside another one.
+  const linkLocal = decision.addresses.filter(
+    ({ address, family, scope }) =>
+      host.includes(':') && address !== host && family === 'IPv6' && scope === 'link-local',
+  )
+  return { ...decision, addresses: [...listened, ...linkLocal] }
 }
 
 const scopeText: Record<AddressScope, string> = {

@@ -3,9 +3,10 @@ import { defaultDiscoverySettings } from '@holdfast/api/contract/discovery'
 import { Discovery } from './discovery.ts'
 import { testIdentity } from './identity-fixture.ts'
 
-const { name, settings, other } = JSON.parse(process.argv[2] ?? '{}') as {
+const { name, settings, other, host } = JSON.parse(process.argv[2] ?? '{}') as {
   name: string
   settings?: object
+  host?: string
   /** A node that cannot be heard here. */
   other?: { name: string; address: string }
 }
@@ -16,6 +17,7 @@ const log = (fields: object, message: string) =>
 const discovery = new Discovery({
   ...(await testIdentity(name)),
   settings: { ...defaultDiscoverySettings, ...settings },
+  ...(host && { host }),
   log: { info: log, warn: log, debug: log },
   ...(behind && { others: () => [behind] }),
   intervals: { beaconMs: 500, mdnsQueryMs: 2_000, rescanMs: 1_000 },
