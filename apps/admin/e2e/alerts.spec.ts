@@ -26,8 +26,12 @@ test('an owner finds an alert behind the bell, mutes it, and adds a mail rule', 
   await expectAccessible(page)
 
   await page.getByRole('tab', { name: 'Alert delivery' }).click()
-  await page.getByRole('button', { name: 'Set up mail relay' }).click()
   const dialog = page.getByRole('dialog')
+  for (const place of [page, dialog])
+    await place.getByRole('button', { name: 'Switch off default delivery' }).click()
+  await page.getByRole('button', { name: 'Switch on default delivery' }).click()
+  await expect(page.getByText('Alerts ring each owner and operator')).toBeVisible()
+  await page.getByRole('button', { name: 'Set up mail relay' }).click()
   await dialog.getByLabel('SMTP server').fill('127.0.0.1')
   // No mail is due within the rule's delay, so any port of the test's own will do.
   await dialog.getByRole('spinbutton', { name: 'Port' }).fill(new URL(node.url).port)

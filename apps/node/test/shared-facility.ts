@@ -82,7 +82,11 @@ let isKept = false
  */
 export function sharedFacility(): Shared {
   beforeAll(async () => {
-    ofWorker ??= new Facility(await withoutCounting(startNode))
+    if (ofWorker === undefined) {
+      ofWorker = new Facility(await withoutCounting(startNode))
+      // The alerts that one test leaves behind must not ring the staff of the next.
+      await ofWorker.node.owner.api.alerts.setDefault.mutate({ isOn: false })
+    }
     isKept = true
   })
   afterEach(async ({ task }) => {

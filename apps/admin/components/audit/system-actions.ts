@@ -319,6 +319,10 @@ export const systemActions: Record<string, ActionWords> = {
     meaning: t`Alerts are sent to the channel or mail addresses shown in the details.`,
   },
   'alert.rule-removed': { title: t`Delivery rule removed`, meaning: t`The rule no longer sends alerts.` },
+  'alert.default-changed': {
+    title: t`Default delivery changed`,
+    meaning: t`A user switched the delivery of alerts to the owners and operators on or off.`,
+  },
   'alert.relay-changed': {
     title: t`Mail relay changed`,
     meaning: t`Alert mail goes through the server shown in the details. The password is not recorded here.`,

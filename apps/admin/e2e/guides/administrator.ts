@@ -213,16 +213,12 @@ export function administrator(you: Reader, site: Site): Walkthrough {
         await you.picture('administrator-backup', page.getByText('Latest backup stored'), backups)
       },
     ],
-    'Choose where alerts are sent': [
+    'See who gets the alerts': [
       async () => {
         await open('System health')
         await you.select('Alert delivery')
-        await you.select('Add rule')
-        await you.fill({ Name: 'On call' })
-        await you.field('Channel').selectOption(channel)
-        await expect(you.control('Ring as an alarm')).toBeChecked()
-        await you.select('Save')
-        await you.see('Active')
+        await you.see('Default delivery')
+        await expect(page.getByText(`Owners and operators: ${owner.displayName}`)).toBeVisible()
       },
     ],
     'Check the result': [
@@ -235,15 +231,14 @@ export function administrator(you: Reader, site: Site): Walkthrough {
         await you.see('Next steps')
         const markAsDone = page.getByRole('button', { name: /^Mark as done/ })
         await expect(markAsDone.and(page.getByLabel('Trust the facility'))).toBeVisible()
-        await expect(page.getByRole('link', { name: /^(Test a backup|Choose where alerts)/ })).toHaveCount(0)
+        await expect(page.getByRole('link', { name: /^Test a backup/ })).toHaveCount(0)
         // The alerts of a busy test machine must not ring during the other guides.
         const other = new Reader(page)
         await other.select('System health')
         await other.select('Alert delivery')
-        await other.select('Actions')
-        await other.select('Remove')
-        await other.select('Remove', dialog)
-        await other.see('Alerts are not delivered')
+        await other.select('Switch off default delivery')
+        await other.select('Switch off default delivery', dialog)
+        await other.see('Switch on default delivery')
       },
     ],
   }

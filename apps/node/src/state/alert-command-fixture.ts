@@ -5,13 +5,14 @@ import { channelId, line, pick } from './value-fixture.ts'
 const version = fc.integer({ min: 0, max: 3 })
 const ruleId = pick('ar', 2)
 const alert = { level: 'warning', code: 'disk', message: 'Low', since: 1, node: 'node1', isSent: true }
+const newSender = fc.record({ id: pick('ps', 2), name: fc.constantFrom('holdfast-alerts', 'anna') })
 const mail = { id: 'm1', to: ['ops@example.internal'], subject: 'Disk', text: 'Low' }
 
 export const alertPayloads = {
   'alert.saveRule': fc.record({
     version,
     isNew: fc.boolean(),
-    newSender: fc.record({ id: pick('ps', 2), name: fc.constantFrom('holdfast-alerts', 'anna') }),
+    newSender,
     rule: fc.record({
       id: ruleId,
       name: line,
@@ -38,6 +39,8 @@ export const alertPayloads = {
       }),
     ),
   }),
+  'alert.setDefault': fc.record({ isOn: fc.boolean() }),
+  'alert.followRoles': fc.record({ newSender }),
   'alert.mute': fc.record({ node: line, code: fc.constant('disk'), minutes: fc.nat({ max: 2 }) }),
   'alert.deferred': fc.record({
     rule: ruleId,

@@ -13,7 +13,7 @@ export type StoredRelay = z.infer<typeof relaySchema>
 export const alertConfigSchema = z.object({
   rules: z.array(alertRule.extend({ id: z.string() })),
   relay: relaySchema.nullable(),
-  /** The program that posts to channels; null until the first such rule. */
+  /** The program that posts to channels; null until the first such rule or the default delivery needs it. */
   senderId: z.string().nullable(),
 })
 export type StoredAlertConfig = z.infer<typeof alertConfigSchema>

@@ -21,6 +21,14 @@ export const dutyNoticeOf = (
 
 export const alertSenderName = 'holdfast-alerts'
 
+/** The ID and name that the program gets if a command has to create it. The name of an erased program cannot be used again. */
+export function newAlertSender(directory: Directory, id: string): { id: string; name: string } {
+  const isTaken =
+    directory.settings.get('alerts.config').senderId !== null ||
+    directory.personNamed(alertSenderName) !== undefined
+  return { id, name: isTaken ? `${alertSenderName}-${id.slice(-5)}` : alertSenderName }
+}
+
 /** Also works at an edge node, which has no alert configuration and goes by the program's name. */
 export function alertSenderId({ settings, peopleByName }: Directory): string | undefined {
   const named = peopleByName.get(alertSenderName)

@@ -1,5 +1,6 @@
 /** The part of the notification settings that an edge node receives. It has no secrets, mail addresses or unreplicated channels. */
-import type { AlertRule } from '@holdfast/api/contract/alerts'
+import { type AlertRule, alertLimits } from '@holdfast/api/contract/alerts'
+import { defaultLevels, defaultRules, deliveryRules } from './default-delivery.ts'
 import type { ChannelRecord, Directory } from './directory.ts'
 import type { SettingValue } from './settings/table.ts'
 
@@ -11,21 +12,29 @@ export const ringingChannel = (
   target.kind === 'channel' && ackWithinMs ? channels.get(target.channel) : undefined
 
 export const hasRingingRule = (directory: Directory, channelNo: number): boolean =>
-  directory.settings
-    .get('alerts.config')
-    .rules.some((rule) => ringingChannel(directory, rule)?.no === channelNo)
+  deliveryRules(directory).some((rule) => ringingChannel(directory, rule)?.no === channelNo)
+
+/** The settings from which `siteAlertRules` derives its result. */
+export const isSiteAlertSource = (key: string): boolean =>
+  ['alerts.config', 'alerts.mutes', 'alerts.recipients', 'alerts.defaultOff'].includes(key)
 
 export function siteAlertRules(
   directory: Directory,
   edgeId: string,
   serves: (channel: ChannelRecord) => boolean,
 ): SettingValue<'alerts.site'> {
-  const { senderId, rules: all } = directory.settings.get('alerts.config')
+  const { senderId, rules: saved } = directory.settings.get('alerts.config')
   const node = directory.edges.get(edgeId)?.name
-  const rules = all.filter((rule) => {
-    const channel = ringingChannel(directory, rule)
-    return channel !== undefined && serves(channel)
-  })
+  // The default delivery's warnings are ordinary messages, which the core posts.
+  const derived = defaultLevels(directory).includes('alert')
+    ? defaultRules(directory).map((rule) => ({ ...rule, minLevel: 'alert' as const }))
+    : []
+  const rules = [...saved, ...derived]
+    .filter((rule) => {
+      const channel = ringingChannel(directory, rule)
+      return channel !== undefined && serves(channel)
+    })
+    .slice(0, alertLimits.rules)
   if (node === undefined || senderId === null || rules.length === 0) return null
   const mutes = Object.entries(directory.settings.get('alerts.mutes')).filter(([key]) =>
     key.startsWith(`${node} `),

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { edgeReportLimits } from '../../src/services/operations/alerts/edge-report.ts'
 import { runCommand } from '../command.ts'
 import { startEdge } from '../edge-harness.ts'
-import { eventually, startNode, type TestNode, testPassword } from '../harness.ts'
+import { eventually, type Person, startNode, type TestNode, testPassword } from '../harness.ts'
 import { sharedNode } from '../shared-facility.ts'
 import { terminal } from '../terminal.ts'
 import { addRule, password, setRelay, smtpServer, versionOf } from './alert-steps.ts'
@@ -124,6 +124,24 @@ test('a rule neither posts to nor names a channel that the caller is not in', as
   await expect(addRule(operator, { kind: 'channel', channel: announcements })).rejects.toThrow('Only posters')
   await expect(operator.api.alerts.test.mutate({ id })).rejects.toThrow('not a member')
   expect(JSON.stringify(await operator.api.alerts.config.query())).not.toContain(channel)
+})
+
+test('the default delivery rings an operator for a test, until the role ends', async () => {
+  const { node } = shared
+  const [operator, helpdesk] = [
+    await node.newPerson({ role: 'operator' }),
+    await node.newPerson({ role: 'helpdesk' }),
+  ]
+  const run = await terminal(node, node.owner.name)
+  const ringing = async ({ api }: Person) => (await api.alarms.list.query({})).alarms.map(({ text }) => text)
+  expect(await run('alert-rule', 'list')).toContain('rings for alerts and posts warnings')
+  await run('alert-rule', 'default', 'test')
+  expect(await ringing(operator)).toContainEqual(expect.stringContaining('"Default delivery"'))
+  expect(await ringing(helpdesk)).toEqual([])
+  await node.owner.api.people.setRole.mutate({ id: operator.id, role: 'member' })
+  await expect.poll(async () => ringing(await node.signIn(operator.name))).toEqual([])
+  expect(await run('alert-rule', 'default', 'off')).toContain('switched off')
+  await expect(run('alert-rule', 'default', 'test')).rejects.toThrow('switched off')
 })
 
 test('a mute is audited, and the command line shows it', async () => {

@@ -174,8 +174,24 @@ export interface AlertRuleView extends Omit<AlertRule, 'target'> {
     | { kind: 'channel'; channel: { id: string; name: string } | null }
 }
 
+/** It rings the owners and operators for the level `alert`, and posts warnings to them. `alerts.test` takes its `id`. */
+export const defaultDelivery = { id: 'ar_default0000000000000', ackWithinMs: 15 * 60_000 } as const
+
+export const defaultDeliverySet = z.object({ isOn: z.boolean() })
+export type DefaultDeliverySet = z.infer<typeof defaultDeliverySet>
+
+export interface DefaultDeliveryView {
+  /** `waiting`: a node of the cluster has not been updated. */
+  state: 'on' | 'off' | 'waiting'
+  /** The levels that it sends now. It leaves a level to any rule that rings for it. */
+  levels: Alert['level'][]
+  /** The display names of the owners and operators. */
+  recipients: string[]
+}
+
 export interface AlertConfig {
   version: number
+  defaultDelivery: DefaultDeliveryView
   rules: AlertRuleView[]
   relay: MailRelay | null
   /** Channels in which the caller may post. */
@@ -194,6 +210,7 @@ export interface AlertsApi {
   saveRule(value: AlertRuleSave, caller: Caller): Promise<AlertConfig>
   removeRule(value: AlertRuleRemove, caller: Caller): Promise<AlertConfig>
   setRelay(value: MailRelaySet, caller: Caller): Promise<AlertConfig>
+  setDefault(value: DefaultDeliverySet, caller: Caller): Promise<AlertConfig>
   /** Sends a test notification from the node that receives the call. */
   test(value: { id: string }, caller: Caller): Promise<void>
 }

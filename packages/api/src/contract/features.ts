@@ -31,6 +31,8 @@ export const features = {
   exactThreads: '0.6.0',
   /** The change of a preference that was made last wins. */
   preferenceOrder: '0.6.0',
+  /** Alerts reach the owners and operators without a delivery rule. */
+  defaultDelivery: '0.6.0',
 } as const
 
 export type Feature = keyof typeof features

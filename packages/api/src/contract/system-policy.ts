@@ -62,5 +62,6 @@ export const systemPolicy = {
   'alerts.saveRule': { who: alertAdmins, result: 'runs' },
   'alerts.removeRule': { who: alertAdmins, result: 'runs' },
   'alerts.setRelay': { who: alertAdmins, result: 'runs' },
+  'alerts.setDefault': { who: alertAdmins, result: 'runs' },
   'alerts.test': { who: alertAdmins, result: 'runs' },
 } as const satisfies Record<string, Rule>

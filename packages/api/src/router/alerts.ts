@@ -1,4 +1,10 @@
-import { alertMute, alertRuleRemove, alertRuleSave, mailRelaySet } from '../contract/alerts.ts'
+import {
+  alertMute,
+  alertRuleRemove,
+  alertRuleSave,
+  defaultDeliverySet,
+  mailRelaySet,
+} from '../contract/alerts.ts'
 import { idInput } from '../contract/calls.ts'
 import { procedure, router } from './trpc.ts'
 
@@ -16,5 +22,8 @@ export const alerts = router({
   setRelay: procedure
     .input(mailRelaySet)
     .mutation(({ ctx, input }) => ctx.services.alerts.setRelay(input, ctx.caller)),
+  setDefault: procedure
+    .input(defaultDeliverySet)
+    .mutation(({ ctx, input }) => ctx.services.alerts.setDefault(input, ctx.caller)),
   test: procedure.input(idInput).mutation(({ ctx, input }) => ctx.services.alerts.test(input, ctx.caller)),
 })

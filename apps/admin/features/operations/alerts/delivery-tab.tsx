@@ -13,6 +13,7 @@ import { api, trpc } from '../../../lib/api.ts'
 import { failureOf } from '../../../lib/errors.ts'
 import { formatExactDuration } from '../../../lib/format.ts'
 import { RenderedText } from '../../../live/use-node-text.ts'
+import { DefaultDelivery } from './default-delivery.tsx'
 import { RelayDialog } from './relay-dialog.tsx'
 import { levelChoices, RuleDialog } from './rule-dialog.tsx'
 import { refreshAlerts, useAlerts } from './use-alerts.ts'
@@ -81,6 +82,7 @@ export function DeliveryTab() {
   const [server, sender] = [`${relay?.host}:${relay?.port}`, relay?.from ?? '']
   return (
     <>
+      {config !== undefined && <DefaultDelivery view={config.defaultDelivery} />}
       <Flex
         justifyContent={{ default: 'justifyContentSpaceBetween' }}
         alignItems={{ default: 'alignItemsCenter' }}
@@ -99,7 +101,7 @@ export function DeliveryTab() {
         error={error}
         onRetry={() => void refetch()}
         empty={{
-          title: t`Alerts are not delivered`,
+          title: t`No delivery rules`,
           body: t`Add a rule to post alerts to a channel or send them by mail.`,
         }}
         actions={(rule) => [

@@ -9,6 +9,7 @@ const titles: Record<string, string> = {
   'alarm-repeats': t`Alarm repeats`,
   'alarm-timeline': t`Storing alarm timelines`,
   'alert-report': t`Alert report to the core`,
+  'alert-recipients': t`Recipients of alerts`,
   'alert-rules': t`Alert delivery`,
   'audit-checkpoints': t`Audit checkpoints`,
   'audit-forwarding': t`Audit forwarding`,

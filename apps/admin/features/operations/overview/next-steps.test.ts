@@ -38,8 +38,6 @@ test('a cluster without a shared address is advised to set one, until that is ma
   expect(titles({ lacksSharedAddress: true, marked: ['trust', 'shared-address'] })).toEqual([])
 })
 
-test('an untested backup key and undelivered alerts are steps', () => {
-  const known = { lacksBackupTest: true, lacksAlertRule: true }
-  expect(titles(known)).toEqual(['Test a backup', 'Choose where alerts are sent'])
-  expect(titles({ ...known, marked: ['trust', 'alert-delivery'] })).toEqual(['Test a backup'])
+test('an untested backup key is a step', () => {
+  expect(titles({ lacksBackupTest: true })).toEqual(['Test a backup'])
 })

@@ -8,7 +8,7 @@ interface NextStep {
   text: string
   path: string
   /** The user may mark the step as done, under this key. */
-  markAs?: 'dns' | 'trust' | 'shared-address' | 'alert-delivery'
+  markAs?: 'dns' | 'trust' | 'shared-address'
 }
 
 interface Known {
@@ -25,21 +25,11 @@ interface Known {
   lacksSharedAddress?: boolean
   /** The facility has a backup, but none has passed a test with the current key. */
   lacksBackupTest?: boolean
-  lacksAlertRule?: boolean
 }
 
 /** Only steps that the signed-in person can take. */
 export function nextSteps(known: Known): NextStep[] {
-  const {
-    status,
-    may,
-    marked,
-    host,
-    pageHost,
-    lacksSharedAddress = false,
-    lacksBackupTest = false,
-    lacksAlertRule = false,
-  } = known
+  const { status, may, marked, host, pageHost, lacksSharedAddress = false, lacksBackupTest = false } = known
   const { people, channels, devices } = status
   const steps: (NextStep & { isOpen: boolean; action: string })[] = [
     {
@@ -97,14 +87,6 @@ export function nextSteps(known: Known): NextStep[] {
       title: t`Test a backup`,
       text: t`The test proves that you have the current backup key, and that the backup can be restored.`,
       path: paths.backups(),
-    },
-    {
-      isOpen: lacksAlertRule,
-      action: 'alerts.saveRule',
-      title: t`Choose where alerts are sent`,
-      text: t`Until you do, a problem such as a full disk appears in the console but rings nobody.`,
-      path: paths.alerts('notifications'),
-      markAs: 'alert-delivery',
     },
   ]
   return steps.filter(

@@ -34,9 +34,6 @@ export function OverviewNextSteps({ status }: { status: StatusView }) {
   const enabled = status.mode === 'cluster' && may('sharedAddress.set')
   const shared = useQuery(trpc.sharedAddress.get.queryOptions(undefined, { enabled })).data
   const backups = useQuery(trpc.backups.status.queryOptions()).data
-  const alerts = useQuery(
-    trpc.alerts.config.queryOptions(undefined, { enabled: may('alerts.saveRule') }),
-  ).data
   const pageHost = window.location.hostname
   const steps = nextSteps({
     status,
@@ -47,7 +44,6 @@ export function OverviewNextSteps({ status }: { status: StatusView }) {
     isSiteName,
     lacksSharedAddress: shared?.address === null,
     lacksBackupTest: backups?.isKeyTested === false && backups.last.length > 0,
-    lacksAlertRule: alerts?.rules.length === 0,
   })
   if (steps.length === 0) return null
   return (

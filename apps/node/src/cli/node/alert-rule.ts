@@ -7,6 +7,8 @@ import {
   alertLevels,
   alertLimits,
   alertRuleDefaults,
+  type DefaultDeliveryView,
+  defaultDelivery,
 } from '@holdfast/api/contract/alerts'
 import { formatDeadline } from '@holdfast/api/contract/duration'
 import { Command } from 'commander'
@@ -24,6 +26,8 @@ interface RuleFlags extends RemoteFlags {
   /** ms */
   requireAck?: number | false
 }
+
+const defaultActions = ['on', 'off', 'test'] as const
 
 const named = (name: string, description: string): Command =>
   remoteCommand(name).description(description).argument('<rule>', 'name or id of the rule')
@@ -55,6 +59,12 @@ export function alertRuleCommand(): Command {
         .action(set),
     )
     .addCommand(named('test', 'Send a test notification. It rings if the rule does.').action(test))
+    .addCommand(
+      remoteCommand('default')
+        .description('Show, test or switch the default delivery, which rings the owners and operators.')
+        .argument('[action]', 'on, off or test', oneOf(defaultActions))
+        .action(showDefault),
+    )
     .addCommand(named('remove', 'Remove a delivery rule.').action(remove))
 }
 
@@ -101,7 +111,7 @@ const targetText = ({ target }: AlertRuleView): string =>
 function printRules(rules: AlertRuleView[], { json }: RemoteFlags): void {
   printRows(rules, {
     json,
-    empty: 'No one is notified of alerts. Add a rule: holdfast alert-rule set',
+    empty: 'There are no delivery rules. Add one: holdfast alert-rule set',
     columns: [
       { title: 'name', value: (row) => row.name },
       { title: 'lowest level', value: (row) => row.minLevel },
@@ -117,7 +127,35 @@ function printRules(rules: AlertRuleView[], { json }: RemoteFlags): void {
 
 async function list(flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
-  printRules((await remote.api.alerts.config.query()).rules, flags)
+  const config = await remote.api.alerts.config.query()
+  printRules(config.rules, flags)
+  // A node of the previous release has none.
+  if (!flags.json && config.defaultDelivery) print(defaultText(config.defaultDelivery))
+}
+
+function defaultText({ state, levels, recipients }: DefaultDeliveryView): string {
+  if (state === 'off') return 'The default delivery is switched off. Only rules send alerts.'
+  if (state === 'waiting')
+    return 'The default delivery starts when every node of the cluster has been updated.'
+  if (levels.length === 0)
+    return 'The default delivery is on standby, because a rule rings for all its alerts.'
+  const does = levels.includes('alert') ? 'rings for alerts and posts warnings' : 'posts warnings'
+  return `The default delivery ${does}. It reaches the owners and operators: ${recipients.join(', ')}.`
+}
+
+async function showDefault(
+  action: (typeof defaultActions)[number] | undefined,
+  flags: RemoteFlags,
+): Promise<void> {
+  await using remote = await openRemote(flags)
+  const { alerts } = remote.api
+  if (action === 'test') await alerts.test.mutate({ id: defaultDelivery.id })
+  else if (action !== undefined) await alerts.setDefault.mutate({ isOn: action === 'on' })
+  const view = (await alerts.config.query()).defaultDelivery
+  if (flags.json) printJson(view)
+  else if (action === 'test')
+    print(`Sent a test to ${view.recipients.join(', ')}. It rings each of them until they acknowledge it.`)
+  else print(defaultText(view))
 }
 
 async function set(reference: string, flags: RuleFlags): Promise<void> {

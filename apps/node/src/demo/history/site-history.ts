@@ -32,7 +32,7 @@ export function connectionSteps(at: number, secrets: Secrets): Step[] {
   ].map((apply) => ({ at, apply }))
 }
 
-/** The rule does not ring, because the alerts describe the visitor's computer. */
+/** Nothing rings, because the alerts describe the visitor's computer. */
 async function deliverAlerts(history: History): Promise<void> {
   const now = history.clock.now()
   const target = { kind: 'channel', channel: history.channel('maintenance').id } as const
@@ -42,6 +42,7 @@ async function deliverAlerts(history: History): Promise<void> {
     isNew: true,
     newSender: { id: newId('p', now), name: alertSenderName },
   })
+  await history.control('alert.setDefault', ownerName, { isOn: false })
 }
 
 function program(

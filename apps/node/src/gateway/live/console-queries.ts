@@ -97,7 +97,7 @@ export const consoleQueries = {
   'settings.get': on('audit'),
   'settings.previewDirectRetention': on('setting:policy'),
   'settings.node': on('audit'),
-  'alerts.config': on('audit', 'channel'),
+  'alerts.config': on('audit', 'channel', 'person', 'node'),
   'alerts.resolved': { ...on('alert'), at: ({ now }) => [now + resolvedAlertsMs] },
   'backups.status': on('backup', 'alert', 'setting', 'audit'),
   'backups.list': on('backup', 'audit', 'setting:backup-proofs'),

@@ -1,5 +1,11 @@
-/** Delivery rules, the mail relay, mutes, and the record of sent notifications. */
-import { type AlertMute, type AlertRule, alertKey, alertLimits } from '@holdfast/api/contract/alerts'
+/** Delivery rules, the default delivery, the mail relay, mutes, and the record of sent notifications. */
+import {
+  type AlertMute,
+  type AlertRule,
+  alertKey,
+  alertLimits,
+  type DefaultDeliverySet,
+} from '@holdfast/api/contract/alerts'
 import {
   type DeferredChanges,
   maxDeferredPerRule,
@@ -12,8 +18,12 @@ import {
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
 import { admit, may } from '../conversation.ts'
+import { defaultRecipients, defaultRuleId, deliveryRules } from '../default-delivery.ts'
+import { directChannelId } from '../direct-pairs.ts'
+import { facilitySettings } from '../facility-settings.ts'
 import { deleteSetting, storeSetting } from '../store-setting.ts'
-import { addMembers, groupLike, setMemberRole } from './channels.ts'
+import { cancelAlarmsIn } from './alarms.ts'
+import { addMembers, groupLike, openPair, setMemberRole } from './channels.ts'
 import { demandManager } from './members.ts'
 import { insertPerson } from './people.ts'
 
@@ -31,8 +41,17 @@ function configAt({ directory }: Applying, version: number): StoredAlertConfig {
 const ruleOf = ({ rules }: StoredAlertConfig, id: string): AlertRule =>
   rules.find((rule) => rule.id === id) ?? refuse('not-found', 'This rule no longer exists.')
 
+/** The program has no token and cannot read. */
+function createSender(applying: Applying, { id, name }: NewSender, actor: Actor): void {
+  const account = { name, displayName: 'Holdfast alerts', role: 'member', kind: 'service' } as const
+  insertPerson(applying, { ...account, id, passwordHash: null, mustChange: false })
+  applying.run("UPDATE person SET can = 'post', networks = '' WHERE id = ?", id)
+  applying.changed('person', id)
+  applying.audit(actor, { action: 'person.added', target: id, detail: account })
+}
+
 /**
- * Lets the sending program post in a channel in which the actor may post. The program has no token and cannot read.
+ * Lets the sending program post in a channel in which the actor may post.
  * @returns its id
  */
 function admitSender(applying: Applying, channelId: string, newSender: NewSender, actor: Actor): string {
@@ -45,14 +64,8 @@ function admitSender(applying: Applying, channelId: string, newSender: NewSender
   if (sender !== undefined && may('send', channel, sender)) return sender.id
   if (sender?.status === 'suspended')
     refuse('forbidden', `The program ${sender.name}, which posts alerts, is suspended. Resume it first.`)
-  const { id, name } = sender ?? newSender
-  if (sender === undefined) {
-    const account = { name, displayName: 'Holdfast alerts', role: 'member', kind: 'service' } as const
-    insertPerson(applying, { ...account, id, passwordHash: null, mustChange: false })
-    applying.run("UPDATE person SET can = 'post', networks = '' WHERE id = ?", id)
-    applying.changed('person', id)
-    applying.audit(actor, { action: 'person.added', target: id, detail: account })
-  }
+  const { id } = sender ?? newSender
+  if (sender === undefined) createSender(applying, newSender, actor)
   addMembers(applying, { id: channelId, members: [id], groups: [] }, actor)
   if (channel.kind === 'announcement')
     setMemberRole(applying, { id: channelId, person: id, role: 'poster' }, actor)
@@ -105,6 +118,52 @@ const setRelay: Handler<{ version: number; relay: StoredRelay | null }> = (
   applying.audit(actor, { action: 'alert.relay-changed', target: 'facility', detail })
 }
 
+const setDefault: Handler<DefaultDeliverySet> = (applying, { isOn }, actor) => {
+  if (applying.directory.settings.get('alerts.defaultOff') !== isOn) return
+  storeSetting(applying, 'alerts.defaultOff', !isOn)
+  applying.audit(actor, { action: 'alert.default-changed', target: 'facility', detail: { isOn } })
+}
+
+/** @returns the ID of the sending program */
+function ensureSender(applying: Applying, newSender: NewSender, actor: Actor): string {
+  const config = applying.directory.settings.get('alerts.config')
+  const known = applying.directory.people.get(config.senderId ?? '')
+  if (known !== undefined && known.status !== 'erased') return known.id
+  createSender(applying, newSender, actor)
+  // The version counts the changes of staff, whose next save must not conflict with this.
+  applying.run(
+    "INSERT INTO setting (key, value, version, updatedAt) VALUES ('alerts.config', ?, 0, ?) ON CONFLICT (key) DO UPDATE SET value = excluded.value",
+    JSON.stringify({ ...config, senderId: newSender.id }),
+    applying.at,
+  )
+  applying.changed('setting', 'alerts.config')
+  return newSender.id
+}
+
+/** Makes the current owners and operators the recipients of the default delivery. */
+const followRoles: Handler<{ newSender: NewSender }> = (applying, { newSender }, actor) => {
+  const { directory } = applying
+  const senderId = ensureSender(applying, newSender, actor)
+  const retentionDays = facilitySettings(directory).defaultRetentionDays
+  const recipients: Record<string, string> = {}
+  for (const { id } of defaultRecipients(directory)) {
+    const people: [string, string] = [senderId, id]
+    recipients[id] = openPair(
+      applying,
+      { id: directChannelId(...people), people, retentionDays },
+      actor,
+    ) as string
+  }
+  for (const [personId, channelId] of Object.entries(directory.settings.get('alerts.recipients'))) {
+    if (recipients[personId] === channelId) continue
+    deleteSetting(applying, `alerts.notified.${defaultRuleId(personId)}`)
+    // They would never get their all-clear.
+    const channel = directory.channels.get(channelId)
+    if (channel !== undefined) cancelAlarmsIn(applying, channel, actor)
+  }
+  storeSetting(applying, 'alerts.recipients', recipients)
+}
+
 const mute: Handler<AlertMute> = (applying, { node, code, minutes }, actor) => {
   const { directory } = applying
   const until = applying.at + minutes * 60_000
@@ -121,7 +180,7 @@ const mute: Handler<AlertMute> = (applying, { node, code, minutes }, actor) => {
 
 const notified: Handler<{ rule: string; changes: NotifiedChanges }> = (applying, { rule, changes }) => {
   const { directory } = applying
-  if (!directory.settings.get('alerts.config').rules.some(({ id }) => id === rule)) return
+  if (!deliveryRules(directory).some(({ id }) => id === rule)) return
   const entries = Object.entries(withChanges(directory.settings.get(`alerts.notified.${rule}`), changes))
   // Each node keeps to the limit, but nodes without a quorum add entries independently.
   storeSetting(
@@ -145,6 +204,8 @@ export const alertHandlers = {
   'alert.saveRule': { apply: saveRule, by: 'person' },
   'alert.removeRule': { apply: removeRule, by: 'person' },
   'alert.setRelay': { apply: setRelay, by: 'person' },
+  'alert.setDefault': { apply: setDefault, by: 'person' },
+  'alert.followRoles': { apply: followRoles, by: 'node' },
   'alert.mute': { apply: mute, by: 'person' },
   'alert.notified': { apply: notified, by: 'node' },
   'alert.deferred': { apply: deferred, by: 'node' },

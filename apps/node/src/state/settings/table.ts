@@ -120,6 +120,10 @@ export const settingsByKey = {
   /** The IDs of the duty roles. */
   'duty.roles': setting(ids, [], 'all'),
   'alerts.config': setting(alertConfigSchema, { rules: [], relay: null, senderId: null }),
+  /** Staff have switched the default delivery of alerts off. */
+  'alerts.defaultOff': setting(z.boolean(), false),
+  /** The recipients of the default delivery: by person ID, the ID of their conversation with "Holdfast alerts". */
+  'alerts.recipients': map(text),
   /** The end of each mute, by `alertKey`. */
   'alerts.mutes': map(time),
   /** An edge node's name, mutes and ringing rules. */

@@ -90,7 +90,7 @@ export const actions: Coverage = {
       words(`
       audit.search audit.get audit.verify audit.verifyAgainst audit.export audit.exportEvents audit.checkpoint audit.takeCheckpoint
       audit.prove auditForwarding.status auditForwarding.test auditForwarding.set alerts.list alerts.resolved alerts.mute
-      alerts.config alerts.saveRule alerts.removeRule alerts.setRelay alerts.test local.alerts nodeLogs.read nodeLogs.supportReport`),
+      alerts.config alerts.saveRule alerts.removeRule alerts.setRelay alerts.setDefault alerts.test local.alerts nodeLogs.read nodeLogs.supportReport`),
     'returns the state or settings of nodes': words(`
       setup.state setup.checkCode setup.complete overview.status overview.current settings.get settings.update settings.node
       settings.previewDirectRetention

@@ -9,6 +9,8 @@ import { Job } from '../../../platform/jobs/job.ts'
 import type { Wording } from '../../../platform/texts.ts'
 import { within } from '../../../platform/within.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
+import { defaultLevels, deliveryRules, isDefaultRule } from '../../../state/default-delivery.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
 import { withSummary } from './alert-relations.ts'
 import { withoutErasedNames } from './alert-texts.ts'
@@ -43,9 +45,13 @@ export class AlertsService implements Part {
   readonly #collector: AlertCollector
   readonly #history: AlertHistory
   readonly #delivery: Delivery
+  readonly #rules: AlertRules
   readonly #unrecorded: UnrecordedStore
   readonly #notifiers = new Map<string, { target: string; notifier: RuleNotifier }>()
-  #configVersion = 0
+  /** The version of the configuration and the rules' targets, as the notifiers know them. */
+  #followed = ''
+  #defaultLevels: OpenAlert['level'][] = []
+  #mayHaveNewRoles = true
   #absenceAlerts = 0
   /** The last collected alerts, as JSON. */
   #observed = ''
@@ -54,11 +60,15 @@ export class AlertsService implements Part {
   readonly committed = {
     person: () => {
       this.#mayHaveErasedNames = true
+      this.#mayHaveNewRoles = true
     },
   }
   readonly #scrub = <Alert extends Wording>(alert: Alert): Alert =>
     withoutErasedNames(alert, this.#o.directory)
-  readonly jobs = [new Job({ name: 'alert-rules', everyMs: stepMs, run: () => this.#step() })]
+  readonly jobs = [
+    new Job({ name: 'alert-rules', everyMs: stepMs, run: () => this.#step() }),
+    new Job({ name: 'alert-recipients', everyMs: stepMs, run: () => this.#followRoles() }),
+  ]
 
   constructor(options: AlertsOptions) {
     const { folder, directory, clock, alerts, edges, isReachable, proposer } = options
@@ -79,6 +89,7 @@ export class AlertsService implements Part {
     this.#delivery = new Delivery(options)
     this.#unrecorded = new UnrecordedStore(options.values)
     const rules = new AlertRules(options, this.#delivery)
+    this.#rules = rules
     this.api = {
       alerts: {
         list: (caller) => this.#list(caller),
@@ -89,6 +100,7 @@ export class AlertsService implements Part {
         saveRule: (value, caller) => rules.saveRule(value, caller),
         removeRule: (value, caller) => rules.removeRule(value, caller),
         setRelay: (value, caller) => rules.setRelay(value, caller),
+        setDefault: (value, caller) => rules.setDefault(value, caller),
         test: async (value, caller) => {
           await rules.test(value, caller)
           this.#notifiers.get(value.id)?.notifier.retryNow()
@@ -136,9 +148,32 @@ export class AlertsService implements Part {
     return until > this.#o.clock.now() ? until : null
   }
 
+  async #followRoles(): Promise<void> {
+    const { directory, standing } = this.#o
+    if (!this.#mayHaveNewRoles || !standing.leads() || !this.#needsRecipients()) return
+    if (!coreSupports(directory, 'defaultDelivery')) return
+    this.#mayHaveNewRoles = false
+    try {
+      await this.#rules.followRoles()
+    } catch (error) {
+      this.#mayHaveNewRoles = true
+      throw error
+    }
+  }
+
+  /** A node on its own opens the conversations at its first alert. An edge node, or a member without a quorum, could not. */
+  #needsRecipients(): boolean {
+    const { directory, alerts } = this.#o
+    if (directory.settings.version('alerts.recipients') > 0) return true
+    const levels = this.#defaultLevels
+    const hasOtherNodes = directory.nodes.size > 1 || directory.edges.size > 0
+    return levels.length > 0 && (hasOtherNodes || alerts.list().some(({ level }) => levels.includes(level)))
+  }
+
   #step(): void {
     const { directory, standing, liveQueries } = this.#o
-    const { rules } = directory.settings.get('alerts.config')
+    const rules = deliveryRules(directory)
+    this.#defaultLevels = defaultLevels(directory)
     const duty: Duty = standing.leads() ? 'all' : standing.readOnly() === null ? 'none' : 'own'
     for (const id of this.#o.edgeAlerts.flush()) this.#collector.invalidate(id)
     if (liveQueries.isWatched('alert')) void this.#collector.refresh()
@@ -159,9 +194,10 @@ export class AlertsService implements Part {
 
   #followConfig(rules: readonly AlertRule[]): void {
     const { directory, proposer, clock, alerts } = this.#o
-    if (this.#configVersion === directory.settings.version('alerts.config')) return
-    this.#configVersion = directory.settings.version('alerts.config')
     const targets = new Map(rules.map(({ id, target }) => [id, JSON.stringify(target)]))
+    const followed = JSON.stringify([directory.settings.version('alerts.config'), ...targets])
+    if (followed === this.#followed) return
+    this.#followed = followed
     this.#unrecorded.keepOnly(targets)
     for (const [id, { target, notifier }] of this.#notifiers) {
       // The change may have fixed the cause of a failure.
@@ -184,7 +220,9 @@ export class AlertsService implements Part {
         unrecorded: this.#unrecorded.of(id, target),
         keyOf: alertKey,
         scrub: this.#scrub,
-        isMuted: (alert) => this.#mutedUntil(alert) !== null,
+        isMuted: (alert) =>
+          this.#mutedUntil(alert) !== null ||
+          (isDefaultRule({ id }) && !this.#defaultLevels.includes(alert.level)),
         hasAlarm: (rule, alert) => this.#delivery.hasAlarm(rule, alert),
         deliver: (rule, notification) => this.#delivery.send(rule, notification),
       })

@@ -17,6 +17,7 @@ import {
   type NotifiedChanges,
   withChanges,
 } from '../../../state/alert-settings.ts'
+import { isDefaultRule } from '../../../state/default-delivery.ts'
 import { isOver, withSummary } from './alert-relations.ts'
 import { withinLimits } from './alert-texts.ts'
 import { type Collected, isUndecided, type OpenAlert } from './collector.ts'
@@ -254,7 +255,9 @@ export class RuleNotifier {
       news.push(alert)
       if (now - startedAt >= delayMs) due.add(alert)
     }
-    if (rule.ackWithinMs) events.push(...this.#plan.events(news, (alert) => due.has(alert), notified))
+    const ringsFrom = isDefaultRule(rule) ? 'alert' : rule.minLevel
+    if (rule.ackWithinMs)
+      events.push(...this.#plan.events(news, (alert) => due.has(alert), notified, ringsFrom))
     else for (const alert of due) events.push({ kind: 'open', alert })
     // `quorum` cannot be posted while it lasts. Its consequences get the delay to end after it.
     for (const each of events.flatMap(({ listed = [] }) => listed))

@@ -1,4 +1,4 @@
-import { baseCode } from '@holdfast/api/contract/alerts'
+import { baseCode, severity } from '@holdfast/api/contract/alerts'
 import type { Notified } from '../../../state/alert-settings.ts'
 import { isOutage, lists, needsNoRing } from './alert-relations.ts'
 import type { OpenAlert } from './collector.ts'
@@ -22,11 +22,13 @@ export class RingPlan {
   /**
    * @param news the alerts that the rule has not sent at their level, whether or not they have lasted for its delay
    * @param isDue whether an alert has lasted for the delay
+   * @param ringsFrom the lowest level that rings
    */
   events(
     news: readonly OpenAlert[],
     isDue: (alert: OpenAlert) => boolean,
     notified: Record<string, Notified>,
+    ringsFrom: OpenAlert['level'],
   ): AlertEvent[] {
     const keyOf = this.#keyOf
     for (const [key, main] of this.#listedIn)
@@ -39,7 +41,8 @@ export class RingPlan {
       if (isDowntime && notified[keyOf({ ...alert, code: 'node-unreachable' })]?.isSent)
         this.#announced.add(keyOf(alert))
       if (isSent && (isDowntime || this.#listedIn.has(keyOf(alert)))) continue
-      if (!needsNoRing(alert) && !this.#announced.has(keyOf(alert))) ringing.push(alert)
+      const mayRing = severity(alert.level) >= severity(ringsFrom) && !needsNoRing(alert)
+      if (mayRing && !this.#announced.has(keyOf(alert))) ringing.push(alert)
       else if (!isSent && isDue(alert)) events.push({ kind: 'open', alert, isQuiet: true })
     }
     const taken = new Set<OpenAlert>()

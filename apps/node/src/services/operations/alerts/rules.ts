@@ -1,25 +1,31 @@
-import type {
-  AlertConfig,
-  AlertRuleRemove,
-  AlertRuleSave,
-  MailRelay,
-  MailRelaySet,
+import {
+  type AlertConfig,
+  type AlertRule,
+  type AlertRuleRemove,
+  type AlertRuleSave,
+  type DefaultDeliverySet,
+  type DefaultDeliveryView,
+  defaultDelivery,
+  type MailRelay,
+  type MailRelaySet,
 } from '@holdfast/api/contract/alerts'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { msg, personValue } from '@holdfast/api/contract/node-text'
 import type { Authority } from '../../../data/authority.ts'
 import { newId } from '../../../platform/random.ts'
-import { alertSenderName } from '../../../state/built-in-programs.ts'
-import { callerActor } from '../../../state/commands.ts'
+import { newAlertSender } from '../../../state/built-in-programs.ts'
+import { callerActor, systemActor } from '../../../state/commands.ts'
 import { admit, may } from '../../../state/conversation.ts'
+import { defaultLevels, defaultRecipients, defaultRules } from '../../../state/default-delivery.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import { caFingerprints } from '../../../trust/certificate-problem.ts'
 import type { Delivery } from './delivery.ts'
 
 /** The stored password is sent only to the server for which it was typed. */
 const passwordScope = ['host', 'port', 'security', 'ca', 'user'] as const
 
-/** Reads and changes the delivery rules and the mail relay. */
+/** Reads and changes the delivery rules, the default delivery and the mail relay. */
 export class AlertRules {
   readonly #o: Pick<Authority, 'directory' | 'proposer'>
   readonly #delivery: Delivery
@@ -39,6 +45,7 @@ export class AlertRules {
     const view = ({ id, name }: (typeof joined)[number]) => ({ id, name: name ?? id })
     return {
       version: directory.settings.version('alerts.config'),
+      defaultDelivery: this.#defaultView(),
       rules: rules.map(({ target, ...rule }) => {
         if (target.kind === 'mail') return { ...rule, target }
         const channel = joined.find(({ id }) => id === target.channel)
@@ -52,21 +59,45 @@ export class AlertRules {
     }
   }
 
+  #defaultView(): DefaultDeliveryView {
+    const { directory } = this.#o
+    const recipients = defaultRecipients(directory).map(({ displayName }) => displayName)
+    if (!coreSupports(directory, 'defaultDelivery')) return { state: 'waiting', levels: [], recipients }
+    const state = directory.settings.get('alerts.defaultOff') ? 'off' : 'on'
+    return { state, levels: defaultLevels(directory), recipients }
+  }
+
+  async setDefault(value: DefaultDeliverySet, caller: Caller): Promise<AlertConfig> {
+    this.#demandDefault()
+    await this.#o.proposer.propose('alert.setDefault', callerActor(caller), value)
+    return this.config(caller)
+  }
+
+  #demandDefault(): void {
+    if (!coreSupports(this.#o.directory, 'defaultDelivery'))
+      throw new HoldfastError(
+        'conflict',
+        msg`The default delivery starts when every node of the cluster has been updated.`,
+      )
+  }
+
+  /** Opens the default delivery's conversations, unless exactly the current owners and operators have one. */
+  async followRoles(): Promise<void> {
+    const { directory, proposer } = this.#o
+    const stored = Object.keys(directory.settings.get('alerts.recipients'))
+    const current = new Set(defaultRecipients(directory).map(({ id }) => id))
+    if (current.symmetricDifference(new Set(stored)).size === 0) return
+    const newSender = newAlertSender(directory, newId('p'))
+    await proposer.propose('alert.followRoles', systemActor, { newSender })
+  }
+
   async saveRule({ version, id, rule }: AlertRuleSave, caller: Caller): Promise<AlertConfig> {
     const { directory, proposer } = this.#o
-    const senderId = newId('p')
-    // The name of an erased program cannot be used again.
-    const isTaken =
-      directory.settings.get('alerts.config').senderId !== null ||
-      directory.personNamed(alertSenderName) !== undefined
     await proposer.propose('alert.saveRule', callerActor(caller), {
       version,
       rule: { ...this.#withDeadline(rule, id), id: id ?? newId('ar') },
       isNew: id === undefined,
-      newSender: {
-        id: senderId,
-        name: isTaken ? `${alertSenderName}-${senderId.slice(-5)}` : alertSenderName,
-      },
+      newSender: newAlertSender(directory, newId('p')),
     })
     return this.config(caller)
   }
@@ -100,25 +131,39 @@ export class AlertRules {
   }
 
   async test({ id }: { id: string }, caller: Caller): Promise<void> {
+    const rules = await this.#rulesToTest(id, caller)
+    if (this.#testing.has(id)) throw new HoldfastError('busy', msg`A test of this rule is still running.`)
+    this.#testing.add(id)
+    try {
+      for (const rule of rules) {
+        const action = rule.ackWithinMs ? msg`Acknowledge it to end the test.` : msg`No action is needed.`
+        const text = msg`Test of the delivery rule "${rule.name}", sent by ${personValue({ id: caller.personId, displayName: caller.name })}. ${action}`
+        await this.#delivery.test(rule, {
+          id: newId('m'),
+          subject: 'Test',
+          text,
+          isSevere: false,
+        })
+      }
+    } finally {
+      this.#testing.delete(id)
+    }
+  }
+
+  async #rulesToTest(id: string, caller: Caller): Promise<AlertRule[]> {
     const { directory } = this.#o
+    if (id === defaultDelivery.id) {
+      this.#demandDefault()
+      if (directory.settings.get('alerts.defaultOff'))
+        throw new HoldfastError('conflict', msg`The default delivery is switched off.`)
+      await this.followRoles()
+      return defaultRules(directory)
+    }
     const rule = directory.settings.get('alerts.config').rules.find((each) => each.id === id)
     if (rule === undefined) throw new HoldfastError('not-found', msg`This rule no longer exists.`)
     if (rule.target.kind === 'channel')
       admit('send', directory.channels.get(rule.target.channel), directory.people.get(caller.personId))
-    if (this.#testing.has(id)) throw new HoldfastError('busy', msg`A test of this rule is still running.`)
-    this.#testing.add(id)
-    try {
-      const action = rule.ackWithinMs ? msg`Acknowledge it to end the test.` : msg`No action is needed.`
-      const text = msg`Test of the delivery rule "${rule.name}", sent by ${personValue({ id: caller.personId, displayName: caller.name })}. ${action}`
-      await this.#delivery.test(rule, {
-        id: newId('m'),
-        subject: 'Test',
-        text,
-        isSevere: false,
-      })
-    } finally {
-      this.#testing.delete(id)
-    }
+    return [rule]
   }
 
   async #sealedPassword(relay: MailRelay, password: string | undefined): Promise<string | null> {

@@ -16,6 +16,7 @@ import { channelNoOf, seqOf } from '../../../../state/keys.ts'
 import type { ReceiptRow } from '../../../../state/receipt-row.ts'
 import { keyOf } from '../../../../state/record-key.ts'
 import { channelOfSetting } from '../../../../state/settings/table.ts'
+import { isSiteAlertSource } from '../../../../state/site-alert-rules.ts'
 import type { LostAtEdge } from '../../../messaging/messages/lost-entries.ts'
 import { SitePrograms, type SiteProgramsOptions } from '../../../messaging/tokens/site-programs.ts'
 import { AlarmRecords, isAlarmKind } from './alarm-records.ts'
@@ -351,7 +352,7 @@ export class Replicator {
       for (const change of this.#programs.missingWordings(sourceId)) this.#due.push(change)
       if (!this.#programs.hasWordings(sourceId)) return []
     } else if (kind === 'setting') {
-      if (id === 'alerts.config' || id === 'alerts.mutes') return this.#programs.alertRules()
+      if (isSiteAlertSource(id)) return this.#programs.alertRules()
       const policyOf = directory.channels.get(channelOfSetting(id) ?? '')
       if (policyOf !== undefined && !this.#isInScope(policyOf)) return []
     } else if (kind === 'device') {
