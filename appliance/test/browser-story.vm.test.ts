@@ -147,9 +147,6 @@ async function receiveAlarm(page: Page, port: number, text: string): Promise<voi
 
 async function scheduleBackup(page: Page): Promise<void> {
   await openPage(page, 'Backups')
-  await click(page, 'Create backup key')
-  await page.getByLabel('I have printed or saved the key').check()
-  await click(page, 'Use this key')
   await expect(page.getByLabel('Daily')).toBeChecked()
   await page.getByLabel('Time of day').fill(backupTime)
   await click(page, 'Save')

@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { beforeEach, expect, it } from 'vitest'
 import { SignatureError, verifiedContent } from '../../apps/node/src/machine/bundle/cms.ts'
+import { parseSetupFile } from '../../apps/node/src/machine/setup/setup-file.ts'
+import { parseRecoveryKey } from '../../apps/node/src/services/operations/backup/recovery-key.ts'
 import { repoRoot } from './programs.ts'
 
 /** Makes keys, then signs as `npm run appliance:stick` does, under the umask of most machines. */
@@ -41,12 +43,18 @@ it('a signed set-up, which holds a password, is its owner’s to read, also in p
   writeFileSync(out!, 'older', { mode: 0o644 })
   expect(sign(setup!, out!, join(folder, 'keys'))).toMatchObject({ status: 0 })
   expect(statSync(out!).mode & 0o777).toBe(0o600)
-  expect(readFileSync(out!, 'latin1')).toContain(good)
 
   // Regression: the key that signed it could sign updates too.
   const openedBy = (root: string) =>
     verifiedContent(readFileSync(out!), readFileSync(join(folder, 'keys', root), 'utf8'))
-  expect(String(await openedBy('setup-ca.pem'))).toBe(good)
+  const key = await parseRecoveryKey(readFileSync(join(folder, 'holdfast-recovery.key'), 'utf8'))
+  expect(parseSetupFile(await openedBy('setup-ca.pem'), 'the stick')).toMatchObject({
+    ...JSON.parse(good),
+    backupKey: key.recipient,
+    backupSigningKey: key.signingKey,
+  })
+  expect(readFileSync(out!, 'latin1')).not.toContain(key.secret)
+  expect(sign(setup!, out!).output).toContain('holdfast-recovery.key exists')
   await expect(openedBy('release-ca.pem')).rejects.toThrow(SignatureError)
 })
 

@@ -121,7 +121,7 @@ export class FacilityCluster implements AsyncDisposable {
     }
     const { secret, ...key } = await newRecoveryKey()
     writeFileSync(this.#keyFile, secret, { mode: 0o600 })
-    await first.call((api) => api.mutate('backups.setKey', { version: 0, ...key }))
+    await first.call((api) => api.mutate('backups.setKey', { version: 1, ...key }))
   }
 
   /** Creates a backup on the first node, and waits for its end. */

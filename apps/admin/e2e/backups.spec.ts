@@ -62,10 +62,8 @@ test('a backup key is created in the browser, and backups are encrypted with it'
   // The secret must be in nothing that the page sends.
   const sent = recordSent(page)
   await page.goto(`${node.url}/backup`)
-  await expect(page.getByText('Backups are not set up')).toBeVisible()
-  await expect(page.getByRole('button', { name: 'Back up now' })).toHaveCount(0)
-
-  await page.getByRole('button', { name: 'Create backup key' }).click()
+  await page.getByRole('button', { name: 'Create new key' }).click()
+  await page.getByRole('dialog').getByRole('button', { name: 'Create new key' }).click()
   const secret = page.getByText(/^AGE-SECRET-KEY-1/).first()
   await expect(secret).toBeVisible()
   const text = (await secret.textContent()) ?? ''

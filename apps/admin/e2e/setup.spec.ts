@@ -57,6 +57,7 @@ test('first boot: from the code on the console to the overview', { tag: '@quick'
   const text = await readFile(await (await downloading).path(), 'utf8')
   for (const code of shown) expect(text).toContain(code)
   expect(text).toContain(caFingerprint)
+  expect(text).toContain(await page.getByText(/^AGE-SECRET-KEY-1\w{58}$/).innerText())
   expect(text).toContain(`https://tower-1.saint-brendans.internal:${node.port}`)
 
   // The kit cannot be shown twice by the node, so a reload must not lose it.

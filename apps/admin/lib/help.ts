@@ -69,7 +69,7 @@ export const alertHelp: Readonly<Record<string, string>> = {
   backup: 'operating/backup',
   'backup-copy': 'operating/backup-copies#copy-backups-to-a-server-or-another-node',
   'backup-copy-overdue': 'operating/backup-copies#copy-backups-to-a-server-or-another-node',
-  'backup-missing': 'operating/backup#set-up-backups',
+  'backup-missing': 'operating/backup#the-backup-key',
   'backup-target': 'operating/backup-copies#copy-backups-to-a-server-or-another-node',
   'backup-test': 'operating/backup#test-a-backup',
   'restore-drill': 'operating/restore#restore-drill',

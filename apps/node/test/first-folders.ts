@@ -5,6 +5,7 @@
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { uptime } from 'node:os'
 import { join } from 'node:path'
+import type { Kit } from './node-process.ts'
 
 /** Well below the age at which a node has something to catch up with, such as a checkpoint of its audit log. */
 const maxAgeMs = 180_000
@@ -13,23 +14,23 @@ const ballast = 'ballast'
 
 interface Kept {
   madeAt: number
-  recoveryCodes: readonly string[]
+  kit: Kit
   /** Each folder before what is in it, and without content. */
   entries: { path: string; mode: number; content: Buffer | null }[]
 }
 
 export interface FirstFolder {
-  recoveryCodes: string[]
+  kit: Kit
   /** Its node has ended for good, and another one may begin as it did. */
   release(): void
 }
 
 export class FirstFolders {
-  readonly #initialize: (dataDir: string) => Promise<string[]>
+  readonly #initialize: (dataDir: string) => Promise<Kit>
   #free: Kept[] = []
 
-  /** @param initialize runs `holdfast init`, and resolves with the recovery codes */
-  constructor(initialize: (dataDir: string) => Promise<string[]>) {
+  /** @param initialize runs `holdfast init` */
+  constructor(initialize: (dataDir: string) => Promise<Kit>) {
     this.#initialize = initialize
   }
 
@@ -41,7 +42,7 @@ export class FirstFolders {
     const kept = free ?? read(dataDir, await this.#initialize(dataDir))
     let isReleased = false
     return {
-      recoveryCodes: [...kept.recoveryCodes],
+      kit: kept.kit,
       release: () => {
         if (!isReleased) this.#free.push(kept)
         isReleased = true
@@ -50,14 +51,14 @@ export class FirstFolders {
   }
 }
 
-function read(dataDir: string, recoveryCodes: string[]): Kept {
+function read(dataDir: string, kit: Kit): Kept {
   const paths = readdirSync(dataDir, { recursive: true, encoding: 'utf8' }).filter((path) => path !== ballast)
   const entries = ['', ...paths.toSorted()].map((path) => {
     const found = statSync(join(dataDir, path))
     const content = found.isDirectory() ? null : readFileSync(join(dataDir, path))
     return { path, mode: found.mode & 0o777, content }
   })
-  return { madeAt: uptime() * 1000, recoveryCodes, entries }
+  return { madeAt: uptime() * 1000, kit, entries }
 }
 
 function write({ entries }: Kept, dataDir: string): void {

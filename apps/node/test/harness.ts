@@ -80,6 +80,8 @@ export class TestNode implements AsyncDisposable {
   /** What runs from the next start on. */
   program: readonly string[] | undefined
   readonly recoveryCodes: readonly string[]
+  /** From the recovery kit; empty if `holdfast init` did not create the facility. */
+  readonly secretBackupKey: string
   readonly #flags: readonly string[]
   readonly #env: Record<string, string>
   readonly #temporary: boolean
@@ -103,7 +105,8 @@ export class TestNode implements AsyncDisposable {
     first: FirstFolder | null
   }) {
     this.dataDir = made.dataDir
-    this.recoveryCodes = made.first?.recoveryCodes ?? []
+    this.recoveryCodes = made.first?.kit.recoveryCodes ?? []
+    this.secretBackupKey = made.first?.kit.secretBackupKey ?? ''
     this.#first = made.first
     this.#temporary = made.temporary
     this.#flags = made.flags
@@ -311,11 +314,8 @@ export async function startNode(options: NodeOptions = {}): Promise<TestNode> {
     first = await firstFoldersOf(founding).fill(dataDir)
   // A folder that the test has made may be special, such as one on a small disk.
   else if (setUp) {
-    const recoveryCodes = await initialize(
-      { ...founding, dataDir },
-      setUpProgram && { program: setUpProgram },
-    )
-    first = { recoveryCodes, release: () => {} }
+    const kit = await initialize({ ...founding, dataDir }, setUpProgram && { program: setUpProgram })
+    first = { kit, release: () => {} }
   }
   keepQuiet(dataDir, options.discovery)
   const node = new TestNode({

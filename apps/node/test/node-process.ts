@@ -126,11 +126,17 @@ export interface Founding {
   password: string
 }
 
-/** `holdfast init` with these names; resolves with the recovery codes. */
+/** The recovery kit, as `holdfast init --json` prints it. An earlier release prints no backup key. */
+export interface Kit {
+  recoveryCodes: readonly string[]
+  secretBackupKey?: string
+}
+
+/** `holdfast init` with these names. */
 export async function initialize(
   options: Founding & { dataDir: string },
   running: RunOptions = {},
-): Promise<string[]> {
+): Promise<Kit> {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-test-'))
   try {
     const passwordFile = join(folder, 'password')
@@ -141,7 +147,7 @@ export async function initialize(
     const file = ['--admin-password-file', passwordFile]
     const done = await holdfast(['init', '--data', dataDir, ...names, ...file, '--json'], running)
     if (done.code !== 0) throw new Error(`holdfast init ended with ${done.code}: ${done.stderr}`)
-    return (JSON.parse(done.stdout) as { recoveryCodes: string[] }).recoveryCodes
+    return JSON.parse(done.stdout) as Kit
   } finally {
     rmSync(folder, { recursive: true })
   }

@@ -64,10 +64,10 @@ export function administrator(you: Reader, site: Site): Walkthrough {
         await you.picture('administrator-kit', page.locator('.hf-kit'))
       },
       async () => {
-        await download('Download as text')
+        keyFile = await download('Download as text')
         await you.select('I have printed or saved the recovery kit')
         await you.select('Open the overview')
-        await you.see('The facility has no backup')
+        await you.see('Last backup')
       },
     ],
     'Add people': [
@@ -183,19 +183,9 @@ export function administrator(you: Reader, site: Site): Walkthrough {
         await you.select('Admin console')
       },
     ],
-    'Back up, and test the backup': [
+    'Download and test the backup': [
       async () => {
         await open('Backups')
-        await you.select('Create backup key')
-      },
-      async () => {
-        keyFile = await download('Download key file')
-        await you.select('I have printed or saved the key')
-        await you.select('Use this key')
-        await expect(page.getByLabel('Daily')).toBeChecked()
-      },
-      async () => {
-        await you.select('Back up now')
         // A backup has the lowest priority on a busy machine.
         await expect(backups.getByText('.hfbackup')).toBeVisible(slow)
       },

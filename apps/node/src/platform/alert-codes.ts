@@ -81,8 +81,9 @@ export const alertCodes = [
   },
   {
     codes: ['backup-missing'],
-    cause: 'The facility is over 1 hour old and has no backup.',
-    action: '[Set up backups](../operating/backup.md#set-up-backups).',
+    cause:
+      'The facility is over 1 hour old, and has no backup key, no backup, or a key that nobody has confirmed as saved.',
+    action: '[Create or confirm the backup key](../operating/backup.md#the-backup-key), or create a backup.',
   },
   {
     codes: ['backup-target'],

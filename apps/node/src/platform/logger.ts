@@ -16,6 +16,7 @@ const secretFields = [
   'privateKey',
   'setupCode',
   'recoveryCodes',
+  'secretBackupKey',
 ]
 const secretHeaders = ['authorization', 'cookie', 'set-cookie', 'dpop']
 const redactPaths = [

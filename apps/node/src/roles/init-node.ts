@@ -8,7 +8,7 @@ import { openDataFolder } from '../data/data-folder.ts'
 import { systemClock } from '../platform/clock.ts'
 import { createLogger } from '../platform/logger.ts'
 import { version } from '../platform/version.ts'
-import { SetupService } from '../services/identity/auth/setup.ts'
+import { type CreatedFacility, type NewFacility, SetupService } from '../services/identity/auth/setup.ts'
 import { workOffline } from './offline.ts'
 
 export interface InitOptions {
@@ -24,6 +24,8 @@ export interface InitOptions {
   displayName?: string
   /** Also creates the default channel `everyone`. */
   everyoneChannel?: boolean | undefined
+  /** Takes the place of a new backup key. Without `backupKey`, the facility gets none. */
+  backupKeys?: Pick<NewFacility, 'backupKey' | 'backupSigningKey'> | undefined
 }
 
 /**
@@ -32,7 +34,7 @@ export interface InitOptions {
  */
 export async function initNode(
   options: InitOptions,
-): Promise<{ nodeId: string; host: string; caFingerprint: string; recoveryCodes: string[] }> {
+): Promise<{ nodeId: string; host: string; caFingerprint: string } & Omit<CreatedFacility, 'owner'>> {
   const facility = checked(displayNameSchema, options.facility, 'facility name')
   const nodeName = checked(nameSchema, options.nodeName, 'node name')
   const owner = checked(nameSchema, options.admin, 'admin name')
@@ -59,7 +61,7 @@ export async function initNode(
         'already-set-up',
         `${folder.path} already contains the facility ${directory.settings.get('facility')}: run holdfast serve, or choose an empty folder.`,
       )
-    const { recoveryCodes } = await setup.create({
+    const { recoveryCodes, secretBackupKey } = await setup.create({
       facility,
       domain,
       publicNames: permit,
@@ -68,12 +70,14 @@ export async function initNode(
       displayName,
       password: options.adminPassword,
       everyoneChannel: options.everyoneChannel,
+      ...(options.backupKeys && { backupKey: null, ...options.backupKeys }),
     })
     return {
       nodeId: folder.identity.nodeId,
       host: hostOf(nodeName, directory.settings.get('domain') ?? ''),
       caFingerprint: folder.caFingerprint.colons,
       recoveryCodes,
+      secretBackupKey,
     }
   })
 }

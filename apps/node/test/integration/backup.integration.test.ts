@@ -8,7 +8,11 @@ import { expect, test } from 'vitest'
 import { restoredFolder } from '../../src/data/install-restored.ts'
 import { LocalNode } from '../../src/machine/local-node.ts'
 import { appliancePaths } from '../../src/machine/paths.ts'
-import { newRecoveryKey, type RecoveryKey } from '../../src/services/operations/backup/recovery-key.ts'
+import {
+  newRecoveryKey,
+  parseRecoveryKey,
+  type RecoveryKey,
+} from '../../src/services/operations/backup/recovery-key.ts'
 import { ask, upload } from '../file-client.ts'
 import { eventually, ownerName, startNode } from '../harness.ts'
 import { Clock } from '../lab/clock.ts'
@@ -24,12 +28,19 @@ test('a backup leaves its node by download, and comes back in the set-up of a ne
   const content = randomBytes(300_000)
   {
     await using node = await startNode()
-    ;({ key } = await withKey(node))
+    key = await parseRecoveryKey(node.secretBackupKey)
     channel = await node.newChannel([])
     await node.sdk(node.owner).send(channel, 'kept')
     photo = await upload(node, node.owner, content, { name: 'pump.jpg', type: 'image/jpeg' })
     await (await node.connect(node.owner)).say(channel, 'the pump', { files: [photo] })
-    const file = await backUp(node)
+    const { backups } = node.owner.api
+    const fresh = await backups.status.query()
+    expect(fresh).toMatchObject({ settings: { recipient: key.recipient, signed: true }, isKeySaved: false })
+    // The last step of set-up in the browser.
+    await backups.markKeySaved.mutate()
+    await eventually('the first backup', async () => (await backups.status.query()).running === null)
+    expect((await backups.status.query()).isKeySaved).toBe(true)
+    const file = await eventually('its file', async () => (await backups.list.query()).files[0])
     expect(file.files).toEqual({ count: 1, bytes: content.length, missing: 0 })
     const get = (headers: Record<string, string>) =>
       node.http().call(`/backups/${file.file}`, {
@@ -42,7 +53,6 @@ test('a backup leaves its node by download, and comes back in the set-up of a ne
     const bytes = Number(about['content-range']?.split('/')[1])
     expect(status).toBe(206)
     expect(bytes).toBeGreaterThan(file.bytes + content.length)
-    const { backups } = node.owner.api
     // A download that broke off goes on where it was, and is over with the last byte.
     const [first, rest] = [
       await ask(node, node.owner, path, { headers: { range: `bytes=0-${file.bytes + 999}` } }),
@@ -184,11 +194,6 @@ test('a node killed while it makes backups lists none that is broken, and leaves
 test('a schedule makes up what was missed, and its failure is an alert', async () => {
   await using node = await startNode()
   const { api } = node.owner
-  const keyless = (await api.backups.status.query()).settings
-  await expect(
-    api.backups.configure.mutate({ version: keyless.version, schedule: { kind: 'hours', every: 1 } }),
-  ).rejects.toThrow('no backup key')
-  await withKey(node)
   const { version } = (await api.backups.status.query()).settings
   await api.backups.configure.mutate({ version, schedule: { kind: 'hours', every: 1 }, keep: 2 })
   const { nextAt } = await api.backups.status.query()

@@ -3,7 +3,6 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, statSync, writeFileSync 
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { newRecoveryKey } from '../../src/services/operations/backup/recovery-key.ts'
 import { bodiesAt, connectAtSite, cutLink, expectMerged, startEdge, type TestEdge } from '../edge-harness.ts'
 import { cases } from '../effort.ts'
 import { upload } from '../file-client.ts'
@@ -219,8 +218,7 @@ test('regression: a home that is restored from a backup gives back what a site w
   const [client, doraAtSite] = [await connectAtSite(edge, anna), await edge.node.signIn(dora.name)]
   await client.say(channel, 'in the backup')
   const { backups } = core.owner.api
-  const { secret, ...key } = await newRecoveryKey()
-  await backups.setKey.mutate({ version: 0, ...key })
+  const secret = core.secretBackupKey
   await backups.create.mutate()
   const { file } = await eventually('the backup', async () => (await backups.list.query()).files[0])
   const newcomer = await core.newPerson()

@@ -8,7 +8,6 @@ import { ruleOf } from '@holdfast/api/contract/operations'
 import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { leftBy } from '../../src/data/left-messages.ts'
-import { newRecoveryKey } from '../../src/services/operations/backup/recovery-key.ts'
 import { isAlarmOperation } from '../../src/state/alarms/alarm-access.ts'
 import { courierWith, cutLink, startEdge, type TestEdge } from '../edge-harness.ts'
 import { ask, upload } from '../file-client.ts'
@@ -281,8 +280,7 @@ test('rolled back by a restore, and resent', async () => {
   const script = await prepare(withText)
   const requests = await receiveWebhook(core, [script.channel])
   const { backups } = core.owner.api
-  const { secret, ...key } = await newRecoveryKey()
-  await backups.setKey.mutate({ version: 0, ...key })
+  const secret = core.secretBackupKey
   await backups.create.mutate()
   const backup = await eventually('the backup', async () => (await backups.list.query()).files[0])
   await run(script, 'link')

@@ -182,6 +182,8 @@ export interface BackupStatus {
   incompleteTest: FailedBackupTest | null
   /** Whether a backup that was created with the current key has passed a test. */
   isKeyTested: boolean
+  /** False for the key from set-up, until someone confirms that the recovery kit is saved, or tests a backup with it. */
+  isKeySaved: boolean
 }
 
 export interface BackupFile {
@@ -221,6 +223,8 @@ export interface BackupsApi {
   create(caller: Caller): Promise<BackupProgress>
   configure(value: BackupSettingsInput, caller: Caller): Promise<BackupSettings>
   setKey(value: BackupKeyInput, caller: Caller): Promise<BackupSettings>
+  /** Records that the recovery kit from set-up is saved, and starts the first backup. Does nothing afterwards. */
+  markKeySaved(caller: Caller): Promise<void>
   /** Deletes a file of this node's folder. */
   remove(value: BackupFileInput, caller: Caller): Promise<void>
   /** Starts a trial restore of a file in this node's folder; `status` shows its progress and result. */

@@ -277,6 +277,7 @@ export const policy = {
   },
   // The person who chooses the key can read every backup that is made from then on.
   'backups.setKey': { who: ['owner'], result: 'keys' },
+  'backups.markKeySaved': { who: ['owner'], result: 'runs' },
   // Like `backupTarget.set`: the node starts to write to the target and to prune it.
   'backups.endDrill': { who: ['owner', 'operator'], result: 'erases' },
   'backups.test': { who: ['owner', 'operator'], result: 'runs' },

@@ -13,6 +13,9 @@ export function recoveryKeyText(
   ].join('\n')
 }
 
+/** The limit for a file that holds a key: far more than a recovery kit has. */
+export const keyFileBytes = 64 * 1024
+
 /** Of a whole key: AGE-SECRET-KEY-1 and 58 more. */
 export const recoveryKeyCharacters = 74
 

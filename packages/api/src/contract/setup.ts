@@ -56,6 +56,8 @@ export interface SetupApi {
 export interface SetupDone {
   login: SignedIn
   recoveryCodes: string[]
+  /** Opens the facility's backups. No node stores it. */
+  secretBackupKey: string | null
   caFingerprint: string
   facility: string
   nodeName: string

@@ -18,6 +18,7 @@ export const backups = router({
   setKey: procedure
     .input(backupKeyInput)
     .mutation(({ ctx, input }) => ctx.services.backups.setKey(input, ctx.caller)),
+  markKeySaved: procedure.mutation(({ ctx }) => ctx.services.backups.markKeySaved(ctx.caller)),
   remove: procedure
     .input(backupFileInput)
     .mutation(({ ctx, input }) => ctx.services.backups.remove(input, ctx.caller)),

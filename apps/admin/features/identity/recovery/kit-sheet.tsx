@@ -9,7 +9,7 @@ import { printAlone } from '../../../components/print/print-alone.ts'
 import { PrintOrDownload } from '../../../components/print/print-or-download.tsx'
 import { formatDateTime } from '../../../lib/format.ts'
 import { DiskKeyList } from './disk-key-list.tsx'
-import { kitText, type RecoveryKit } from './kit-text.ts'
+import { backupKeyNote, kitText, type RecoveryKit } from './kit-text.ts'
 import type { useKitDiskKeys } from './use-disk-keys.ts'
 
 /** The recovery kit as a sheet to print or download; printing a page that shows it prints nothing else. */
@@ -44,6 +44,15 @@ export function KitSheet({ kit, disks }: { kit: RecoveryKit; disks: ReturnType<t
             </li>
           ))}
         </ol>
+        {kit.secretBackupKey && (
+          <>
+            <Title headingLevel="h2" size="md">
+              <Trans>Backup key</Trans>
+            </Title>
+            <p className="hf-subtle">{backupKeyNote()}</p>
+            <CopyableText text={kit.secretBackupKey} label={t`secret key`} isWrapped />
+          </>
+        )}
         <Title headingLevel="h2" size="md">
           <Trans>CA fingerprint (SHA-256)</Trans>
         </Title>

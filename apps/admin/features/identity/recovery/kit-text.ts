@@ -12,9 +12,14 @@ export interface RecoveryKit {
   owner: string
   caFingerprint: string
   recoveryCodes: string[]
+  /** Only the kit from set-up has it. */
+  secretBackupKey?: string | null
   /** Milliseconds since 1970. */
   madeAt: number
 }
+
+export const backupKeyNote = (): string =>
+  t`No backup can be restored without this key, and no node stores it. Keep a second copy in another place, and keep the key when you replace the recovery codes.`
 
 /** The recovery kit as plain text with CR LF line ends, so that any program on any machine shows it properly. */
 export function kitText(kit: RecoveryKit, diskKeys: DiskKeys): string {
@@ -37,6 +42,7 @@ export function kitText(kit: RecoveryKit, diskKeys: DiskKeys): string {
     '',
     `  ${kit.caFingerprint}`,
     '',
+    ...(kit.secretBackupKey ? [t`Backup key`, backupKeyNote(), '', `  ${kit.secretBackupKey}`, ''] : []),
     ...diskKeyLines(diskKeys),
     t`Keep this kit where only you can access it.`,
     t`Anyone who has it can take over the account, with all its permissions.`,

@@ -97,7 +97,10 @@ function RenewedKit({ kit, onDone }: { kit: RecoveryKit; onDone: () => void }) {
   return (
     <div className="hf-kit">
       <Alert variant="warning" isInline title={t`These codes are shown only once`}>
-        <Trans>Your previous codes are no longer valid. Destroy any copies of them.</Trans>
+        <Trans>
+          Your previous codes are no longer valid. If your previous kit contains the backup key, keep it: this
+          kit does not.
+        </Trans>
       </Alert>
       <KitSheet kit={kit} disks={disks} />
       <div>

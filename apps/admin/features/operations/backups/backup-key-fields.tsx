@@ -2,6 +2,7 @@
 
 import { decodeText } from '@holdfast/api/client/text-file'
 import { unsignedBackupText } from '@holdfast/api/contract/backups'
+import { keyFileBytes } from '@holdfast/api/contract/recovery-key-text'
 import { t } from '@lingui/core/macro'
 import { Alert, FileUpload, TextArea } from '@patternfly/react-core'
 import { useState } from 'react'
@@ -11,11 +12,8 @@ import { CustomField } from '../../../components/forms/custom-field.tsx'
 import type { FormField } from '../../../components/forms/use-schema-form.ts'
 import { translateText } from '../../../lib/text/translate-text.ts'
 
-/** Far more than a key file or a recovery kit has. */
-const maxBytes = 64 * 1024
-
 /** The text around a key. `pickBackupKey` takes the key out of it. */
-export const keyTextSchema = z.string().max(maxBytes)
+export const keyTextSchema = z.string().max(keyFileBytes)
 
 /** The secret backup key: typed, pasted, or read from a file. */
 export function BackupKeyField({ field }: { field: FormField<string> }) {
@@ -24,7 +22,7 @@ export function BackupKeyField({ field }: { field: FormField<string> }) {
     <CustomField
       field={field}
       label={t`Backup key`}
-      help={t`Take the key from your recovery kit: choose the file holdfast-recovery.key, or type the printed key. It starts with AGE-SECRET-KEY-1.`}
+      help={t`Choose the file of your recovery kit or of the key, or type the printed key. It starts with AGE-SECRET-KEY-1.`}
       isRequired
     >
       {({ control, value, onChange }) => (
@@ -39,7 +37,7 @@ export function BackupKeyField({ field }: { field: FormField<string> }) {
           hideDefaultPreview
           onFileInputChange={async (_event, file) => {
             setFileName(file.name)
-            onChange(decodeText(new Uint8Array(await file.slice(0, maxBytes).arrayBuffer())).text)
+            onChange(decodeText(new Uint8Array(await file.slice(0, keyFileBytes).arrayBuffer())).text)
           }}
           onClearClick={() => {
             setFileName('')

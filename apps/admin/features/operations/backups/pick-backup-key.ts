@@ -26,5 +26,5 @@ function noKeyText(text: string): string {
   if (text.startsWith('%PDF')) return t`This is a PDF file. Open it, copy the secret key and paste it here.`
   if (/\bage1/i.test(text))
     return t`This is the public key. Enter the secret key, which starts with AGE-SECRET-KEY-1.`
-  return t`This text contains no backup key. The key starts with AGE-SECRET-KEY-1, and is in the file holdfast-recovery.key or on its own sheet of the recovery kit. Recovery codes do not open backups.`
+  return t`This text contains no backup key. The key starts with AGE-SECRET-KEY-1, and is in the recovery kit from set-up or in the file holdfast-recovery.key. Recovery codes do not open backups.`
 }

@@ -23,7 +23,7 @@ interface Known {
   isSiteName?: boolean
   /** True only for a cluster. */
   lacksSharedAddress?: boolean
-  /** The facility has a backup, but none has passed a test with the current key. */
+  /** The facility has a backup, but nobody has confirmed that its key was saved. */
   lacksBackupTest?: boolean
 }
 
@@ -85,7 +85,7 @@ export function nextSteps(known: Known): NextStep[] {
       isOpen: lacksBackupTest,
       action: 'backups.test',
       title: t`Test a backup`,
-      text: t`The test proves that you have the current backup key, and that the backup can be restored.`,
+      text: t`The test confirms that you have the backup key from set-up. No backup can be restored without it.`,
       path: paths.backups(),
     },
   ]

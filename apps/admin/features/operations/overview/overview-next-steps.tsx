@@ -43,7 +43,7 @@ export function OverviewNextSteps({ status }: { status: StatusView }) {
     pageHost,
     isSiteName,
     lacksSharedAddress: shared?.address === null,
-    lacksBackupTest: backups?.isKeyTested === false && backups.last.length > 0,
+    lacksBackupTest: backups?.isKeySaved === false && backups.last.length > 0,
   })
   if (steps.length === 0) return null
   return (

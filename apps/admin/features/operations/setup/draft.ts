@@ -1,6 +1,6 @@
 /**
  * What has been entered during the first boot, kept for this tab so that a reload loses nothing. Passwords are never
- * kept. The recovery codes are kept only until they are confirmed as saved: they cannot be shown a second time.
+ * kept. The recovery kit is kept only until it is confirmed as saved: it cannot be shown a second time.
  */
 import { readJson, tabItems } from '../../../lib/storage/items.ts'
 import type { RecoveryKit } from '../../identity/recovery/kit-text.ts'

@@ -48,6 +48,7 @@ export function SetupOwnerStep({ draft, onDraft, onKit, onCodeRefused }: OwnerSt
           owner: made.login.person.name,
           caFingerprint: made.caFingerprint,
           recoveryCodes: made.recoveryCodes,
+          secretBackupKey: made.secretBackupKey,
           madeAt: nodeNow(),
         })
       } catch (error) {

@@ -207,6 +207,10 @@ async function status(flags: NodeFlags): Promise<void> {
   for (const line of lines) print(line)
   if (settings.recipient !== null && !settings.signed)
     print('Backups for this key are not signed. Create a new key: holdfast backup key create --replace')
+  if (settings.recipient !== null && view.isKeySaved === false)
+    print(
+      'Nobody has confirmed that the backup key was saved. Test a backup: holdfast backup verify FILE --key-file KIT',
+    )
   if (view.isDrill)
     print(red('This node is a restore drill and copies no backups. To resume: holdfast backup end-drill'))
   if (view.running !== null) print(`A backup is in progress (${view.running.step}).`)

@@ -40,8 +40,9 @@ export function backupKeyCommand(): Command {
 
 async function create(flags: KeyFlags): Promise<void> {
   await using remote = await openRemote(flags)
-  const { settings } = await remote.api.backups.status.query()
-  if (settings.recipient !== null && !flags.replace) await confirm(settings.recipient)
+  const { settings, isKeySaved } = await remote.api.backups.status.query()
+  // Nobody may have the key from set-up. A node of 0.5.0 does not report `isKeySaved`.
+  if (settings.recipient !== null && isKeySaved !== false && !flags.replace) await confirm(settings.recipient)
   const { newRecoveryKey } = await import('../../services/operations/backup/recovery-key.ts')
   const { facility } = await remote.api.setup.state.query()
   const key = await newRecoveryKey()
@@ -73,6 +74,7 @@ async function create(flags: KeyFlags): Promise<void> {
   }
   show()
   if (flags.json) return
+  if (settings.recipient !== null) note('Existing backups still need the previous key.')
   note(
     flags.out === undefined
       ? 'The key is shown only once. Print it or write it down, check your copy, and do not store it on a node.'

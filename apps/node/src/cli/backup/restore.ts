@@ -3,6 +3,7 @@ import { basename } from 'node:path'
 import { type BackupTestFault, backupTestFailedInput } from '@holdfast/api/contract/backup-test'
 import { contentText, unsignedBackupText } from '@holdfast/api/contract/backups'
 import { nameSchema } from '@holdfast/api/contract/names'
+import { keyFileBytes } from '@holdfast/api/contract/recovery-key-text'
 import type { Command } from 'commander'
 import type { PreparedNode } from '../../roles/restore/prepare.ts'
 import { BackupError } from '../../services/operations/backup/errors.ts'
@@ -256,7 +257,7 @@ function sayer(flags: RemoteFlags): (step: string) => void {
 }
 
 async function readKey(file: string): Promise<RecoveryKey> {
-  const { keyFileBytes, parseRecoveryKey } = await import('../../services/operations/backup/recovery-key.ts')
+  const { parseRecoveryKey } = await import('../../services/operations/backup/recovery-key.ts')
   return parseRecoveryKey(
     file === '-' ? await readStdin() : await readShortFile(file, keyFileBytes, 'backup key'),
   )

@@ -1,4 +1,6 @@
 import { Command } from 'commander'
+import type { BackupKeyFields } from '../../machine/setup/setup-file.ts'
+import { readShortFile } from '../files.ts'
 import { facts, print, printJson } from '../output.ts'
 import { readNewPassword } from '../secrets.ts'
 import { printStartCommand } from './start-command.ts'
@@ -13,6 +15,7 @@ interface InitFlags {
   displayName?: string
   adminPasswordFile?: string
   everyoneChannel?: boolean
+  backupKeyFrom?: string
   json?: boolean
 }
 
@@ -36,10 +39,14 @@ export function initCommand(): Command {
       "file with the owner's password; - reads standard input; prompts if omitted",
     )
     .option('--everyone-channel', 'create the open channel "everyone", which new people join')
+    .option(
+      '--backup-key-from <file>',
+      'use the public backup key of this set-up file instead of creating a key; if the file has none, the facility gets none',
+    )
     .option('--json', 'print one JSON value')
     .addHelpText(
       'after',
-      "\nShows the owner's recovery codes once. Print them and store them securely.\nNext step: holdfast serve --data DIR",
+      "\nShows the recovery kit once: the owner's recovery codes and the backup key. Print it, and keep it away from the node.\nNext step: holdfast serve --data DIR",
     )
     .action(init)
 }
@@ -58,6 +65,7 @@ async function init(flags: InitFlags): Promise<void> {
     admin: flags.admin,
     adminPassword,
     everyoneChannel: flags.everyoneChannel,
+    backupKeys: flags.backupKeyFrom === undefined ? undefined : await backupKeysIn(flags.backupKeyFrom),
     ...(flags.domain === undefined ? {} : { domain: flags.domain }),
     ...(flags.permit === undefined ? {} : { permit: flags.permit }),
     ...(flags.displayName === undefined ? {} : { displayName: flags.displayName }),
@@ -76,5 +84,14 @@ async function init(flags: InitFlags): Promise<void> {
   for (const line of lines) print(line)
   print("\nThe owner's recovery codes. Each works once. Print them and store them securely:")
   for (const code of made.recoveryCodes) print(`  ${code}`)
+  if (made.secretBackupKey !== null) {
+    print('\nThe backup key. No node stores it, and no backup can be restored without it. Keep 2 copies:')
+    print(`  ${made.secretBackupKey}`)
+  }
   printStartCommand('\nStart the node', flags.data)
+}
+
+async function backupKeysIn(file: string): Promise<BackupKeyFields> {
+  const { maxSetupBytes, parseBackupKeys } = await import('../../machine/setup/setup-file.ts')
+  return await parseBackupKeys(Buffer.from(await readShortFile(file, maxSetupBytes, 'set-up')), file)
 }

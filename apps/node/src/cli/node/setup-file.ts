@@ -11,6 +11,7 @@ interface SetupFileFlags {
   admin: string
   displayName?: string
   domain?: string
+  node?: string
   adminPasswordFile?: string
   out: string
   backupKeyOut: string
@@ -29,17 +30,18 @@ export function setupFileCommand(): Command {
       '--admin-password-file <file>',
       "file with the owner's password; - reads standard input; prompts if omitted",
     )
+    .option('--node <name>', 'write the file for an appliance with this node name, instead of for containers')
     .option('--out <file>', 'new file for the set-up', 'setup.json')
     .option('--backup-key-out <file>', 'new file for the secret backup key', 'holdfast-recovery.key')
     .addHelpText(
       'after',
-      "\nThe set-up file holds the owner's password, a random join key, and the public and signing keys for backups.\nGive it to every node with the setting setupFile. Keep the backup key away from the nodes.",
+      "\nThe set-up file holds the owner's password, the public and signing keys for backups, and for containers a random join key.\nGive it to every container with the setting setupFile, or to the appliance. Keep the backup key away from the nodes.",
     )
     .action(write)
 }
 
 async function write(flags: SetupFileFlags): Promise<void> {
-  const { facility, admin: owner, displayName, domain, out, backupKeyOut } = flags
+  const { facility, admin: owner, displayName, domain, node: nodeName, out, backupKeyOut } = flags
   const password = await readNewPassword({
     file: flags.adminPasswordFile,
     flag: '--admin-password-file',
@@ -47,20 +49,21 @@ async function write(flags: SetupFileFlags): Promise<void> {
   })
   const { newRecoveryKey } = await import('../../services/operations/backup/recovery-key.ts')
   const { parseContainerSetup } = await import('../../machine/setup/container-setup.ts')
+  const { parseSetupFile } = await import('../../machine/setup/setup-file.ts')
   const key = await newRecoveryKey()
   const keys = {
     backupKey: key.recipient,
     backupSigningKey: key.signingKey,
-    joinKey: randomBytes(32).toString('hex'),
+    joinKey: nodeName === undefined ? randomBytes(32).toString('hex') : undefined,
   }
-  const text = `${JSON.stringify({ facility, domain, owner, displayName, password, ...keys }, null, 2)}\n`
-  await parseContainerSetup(Buffer.from(text), 'these options')
+  const text = `${JSON.stringify({ facility, domain, nodeName, owner, displayName, password, ...keys }, null, 2)}\n`
+  await (nodeName === undefined ? parseContainerSetup : parseSetupFile)(Buffer.from(text), 'these options')
   await keepText(backupKeyOut, recoveryKeyText(key, facility, Date.now()))
   await keepText(out, text).catch(async (error: unknown) => {
     await rm(backupKeyOut)
     throw error
   })
-  print(`The set-up is in ${out}. It holds the owner's password and the join key, so delete it after use.`)
+  print(`The set-up is in ${out}. It holds the owner's password and secret keys, so delete it after use.`)
   print(
     `The backup key is in ${backupKeyOut}. No backup can be restored without it: keep 2 copies, away from the nodes.`,
   )

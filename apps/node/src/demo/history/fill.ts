@@ -57,6 +57,8 @@ export async function fillDataFolder(dataDir: string, keys: DemoKeys, now: numbe
       owner: ownerName,
       displayName: owner?.displayName ?? ownerName,
       password: demoPassword,
+      // `DemoBackup` creates the key, and keeps it in the owner's safe.
+      backupKey: null,
     })
     // It listens on loopback only, so there is nobody on the LAN to whom it could be announced.
     const discovery = {

@@ -1,9 +1,9 @@
 /** The file of the setting `setupFile`. All nodes of a cluster share it, so it names no node and no network. */
 import { readFile, stat } from 'node:fs/promises'
-import { backupKeyInput, recipientSchema } from '@holdfast/api/contract/backups'
 import * as z from 'zod'
 import {
-  checkOwnerPassword,
+  checkBackupKey,
+  checkFacility,
   facilityFields,
   maxSetupBytes,
   parseSetup,
@@ -17,17 +17,8 @@ const joinKeySchema = z
   .max(1024)
 
 const facilitySchema = z
-  .strictObject({
-    ...facilityFields,
-    backupKey: recipientSchema.optional(),
-    backupSigningKey: backupKeyInput.shape.signingKey,
-    joinKey: joinKeySchema.optional(),
-  })
-  .superRefine(checkOwnerPassword)
-  .refine((setup) => setup.backupSigningKey === undefined || setup.backupKey !== undefined, {
-    path: ['backupSigningKey'],
-    error: 'it requires backupKey',
-  })
+  .strictObject({ ...facilityFields, joinKey: joinKeySchema.optional() })
+  .superRefine(checkFacility)
 export type ContainerFacility = z.output<typeof facilitySchema>
 
 const keyOnlySchema = z.strictObject({ joinKey: joinKeySchema })
@@ -40,21 +31,8 @@ export async function parseContainerSetup(bytes: Uint8Array, origin: string): Pr
     needs: 'facility, owner and password, or joinKey',
     schemaFor: (fields) => (fields.join() === 'joinKey' ? keyOnlySchema : facilitySchema),
   })
-  if ('facility' in setup && setup.backupKey !== undefined) await checkBackupKey(setup.backupKey, origin)
+  if ('facility' in setup) await checkBackupKey(setup, origin)
   return setup
-}
-
-/** Nobody could open the backups for a mistyped key. */
-async function checkBackupKey(recipient: string, origin: string): Promise<void> {
-  const { Encrypter } = await import('age-encryption')
-  try {
-    new Encrypter().addRecipient(recipient)
-  } catch (cause) {
-    throw new SetupFileError(
-      `The set-up in ${origin} is not valid at backupKey: its checksum does not match.`,
-      { cause },
-    )
-  }
 }
 
 /** @returns null without a file @throws SetupFileError */

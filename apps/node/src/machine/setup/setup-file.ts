@@ -1,9 +1,10 @@
 /**
  * Set-up without a person: one JSON object from a credential of the hypervisor, or from a stick whose file is signed.
- * It makes a facility, or has the node join one with the code of an invitation. The owner's recovery codes are not
- * kept: the owner makes new ones after signing in.
+ * It makes a facility, or has the node join one with the code of an invitation. Nobody is there to receive a recovery
+ * kit, so the file brings the public half of a backup key, and the owner creates recovery codes after signing in.
  */
 
+import { backupKeyInput, recipientSchema } from '@holdfast/api/contract/backups'
 import { addressSchema, joinCodeSchema } from '@holdfast/api/contract/cluster'
 import { domainSchema, publicNamesSchema } from '@holdfast/api/contract/domain'
 import { cardSettingsSchema, machineLimits } from '@holdfast/api/contract/machine'
@@ -55,6 +56,12 @@ function say(context: z.RefinementCtx, fault: string | null, ...path: string[]):
   if (fault !== null) context.addIssue({ code: 'custom', message: fault.replace(/\.$/, ''), path })
 }
 
+const backupKeysSchema = z.object({
+  backupKey: recipientSchema.optional(),
+  backupSigningKey: backupKeyInput.shape.signingKey,
+})
+export type BackupKeyFields = z.output<typeof backupKeysSchema>
+
 /** The description of a new facility, which the appliance and containers share. */
 export const facilityFields = {
   facility: displayNameSchema,
@@ -63,12 +70,13 @@ export const facilityFields = {
   owner: nameSchema,
   displayName: displayNameSchema.optional(),
   password: z.string().min(1).max(maxPasswordChars),
+  ...backupKeysSchema.shape,
 }
 type FacilityFields = z.output<z.ZodObject<typeof facilityFields>> & { nodeName?: string | undefined }
 
 const facilitySchema = z
   .strictObject({ ...facilityFields, nodeName: nameSchema, network: networkSchema.optional() })
-  .superRefine(checkOwnerPassword)
+  .superRefine(checkFacility)
 export type FacilitySetup = z.infer<typeof facilitySchema>
 
 export const joinSchema = z.strictObject({
@@ -83,8 +91,10 @@ export type JoinSetup = z.infer<typeof joinSchema>
 
 export type SetupFile = FacilitySetup | JoinSetup
 
-/** Applies the password rules of set-up before anything is changed. */
-export function checkOwnerPassword(value: FacilityFields, context: z.RefinementCtx): void {
+/** Applies the rules of set-up before anything is changed. */
+export function checkFacility(value: FacilityFields, context: z.RefinementCtx): void {
+  if (value.backupSigningKey !== undefined && value.backupKey === undefined)
+    say(context, 'it requires backupKey', 'backupSigningKey')
   const { password, owner, displayName = owner, facility, nodeName = owner } = value
   try {
     const names = [owner, displayName, facility, nodeName]
@@ -100,6 +110,27 @@ export function parseSetupFile(bytes: Uint8Array, origin: string): SetupFile {
     needs: 'facility, nodeName, owner and password, or join and nodeName',
     schemaFor: (fields) => (fields.includes('join') ? joinSchema : facilitySchema),
   })
+}
+
+/** Ignores the other fields of a set-up. @throws SetupFileError */
+export async function parseBackupKeys(bytes: Uint8Array, origin: string): Promise<BackupKeyFields> {
+  const keys = parseSetup(bytes, origin, { needs: 'backupKey', schemaFor: () => backupKeysSchema })
+  await checkBackupKey(keys, origin)
+  return keys
+}
+
+/** Nobody could open the backups for a mistyped key. @throws SetupFileError */
+export async function checkBackupKey({ backupKey }: BackupKeyFields, origin: string): Promise<void> {
+  if (backupKey === undefined) return
+  const { Encrypter } = await import('age-encryption')
+  try {
+    new Encrypter().addRecipient(backupKey)
+  } catch (cause) {
+    throw new SetupFileError(
+      `The set-up in ${origin} is not valid at backupKey: its checksum does not match.`,
+      { cause },
+    )
+  }
 }
 
 /** @throws SetupFileError */

@@ -137,6 +137,17 @@ test('a set-up may name the domain, and what else the CA permits', async () => {
   expect(output.join()).toMatch(/not valid at domain/)
 })
 
+test.each([{}, { backupKey: `age1${'q'.repeat(58)}`, backupSigningKey: 'ab'.repeat(32) }])(
+  'init gets the backup keys of the set-up in a file, and so creates none that nobody would receive: %j',
+  async (keys) => {
+    const seen = join(root, 'keys')
+    const script = `while [ "$1" != --backup-key-from ]; do shift; done; cat "$2" >'${seen}'`
+    const setup = { facility: 'Kaldvik', nodeName: 'one', owner: 'ingrid', password: 'violet canyon ladder' }
+    expect(await offer({ ...setup, ...keys }, undefined, ['/bin/sh', '-c', script, 'holdfast'])).toBe(true)
+    expect(JSON.parse(readFileSync(seen, 'utf8'))).toEqual(keys)
+  },
+)
+
 test.each([
   { address: '10.0.0.6/24', gateway: '10.0.0.1' },
   { address: '10.0.0.0/31', gateway: '10.0.0.1' },

@@ -1,7 +1,17 @@
 /** Where the set-up without a person comes from, and who does it. */
 import { spawn } from 'node:child_process'
-import { existsSync, mkdirSync, readFileSync, rmSync, statSync } from 'node:fs'
-import { join } from 'node:path'
+import {
+  chmodSync,
+  chownSync,
+  existsSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { dirname, join } from 'node:path'
 import { SignatureError, verifiedContent } from '../bundle/cms.ts'
 import { setUpNetwork } from '../network/setup-network.ts'
 import type { AppliancePaths } from '../paths.ts'
@@ -47,7 +57,8 @@ export async function setUpUnattended(options: UnattendedOptions): Promise<boole
       say(`SET-UP-JOIN node ${offered.nodeName} will join the cluster with the supplied code`)
       return true
     }
-    await initialise(offered, options)
+    using keys = backupKeysFile(offered, options)
+    await initialise(offered, keys.file, options)
     say(`SET-UP ${offered.facility}, node ${offered.nodeName}, owner ${offered.owner}`)
     return true
   } catch (error) {
@@ -123,8 +134,25 @@ function signedMessage(file: string): Buffer {
   }
 }
 
+/** The signing key is a secret, so it cannot be an argument. The folder stays root's, and only the daemon's user can read the file. */
+function backupKeysFile(
+  { backupKey, backupSigningKey }: FacilitySetup,
+  { paths, owner }: UnattendedOptions,
+): Disposable & { file: string } {
+  const folder = mkdtempDisposableSync(join(dirname(paths.setupState), 'holdfast-setup-'))
+  const file = join(folder.path, 'backup-keys.json')
+  writeFileSync(file, JSON.stringify({ backupKey, backupSigningKey }), { mode: 0o600 })
+  chownSync(file, owner.uid, owner.gid)
+  chmodSync(folder.path, 0o711)
+  return { file, [Symbol.dispose]: folder.remove }
+}
+
 /** Runs `holdfast init` as the daemon's own user, the password on its standard input. */
-function initialise(setup: FacilitySetup, { paths, owner, command }: UnattendedOptions): Promise<void> {
+function initialise(
+  setup: FacilitySetup,
+  keysFile: string,
+  { paths, owner, command }: UnattendedOptions,
+): Promise<void> {
   const [program = '/usr/bin/holdfast', ...before] = command ?? ['/usr/bin/holdfast']
   const args = [
     'init',
@@ -136,6 +164,8 @@ function initialise(setup: FacilitySetup, { paths, owner, command }: UnattendedO
     setup.nodeName,
     '--admin',
     setup.owner,
+    '--backup-key-from',
+    keysFile,
   ]
   if (setup.displayName) args.push('--display-name', setup.displayName)
   if (setup.domain) args.push('--domain', setup.domain)

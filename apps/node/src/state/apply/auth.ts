@@ -242,7 +242,9 @@ export interface FacilityPayload {
   caFingerprint: string
   owner: PersonAddPayload
   recoveryCodeHashes: string[]
-  settings: { policy?: Setting<'policy'>; domain?: SettingValue<'domain'> }
+  settings: { policy?: Setting<'policy'> } & {
+    [Key in 'domain' | 'backup' | 'backup-signing']?: SettingValue<Key>
+  }
 }
 
 const createFacility: Handler<FacilityPayload> = (applying, p, actor) => {

@@ -12,6 +12,18 @@ export interface Break {
 
 export const breaks: Break[] = [
   {
+    scenario: 'basics',
+    case: 'backup',
+    changelog: 'Read the `version` of the backup settings before you change them',
+    now: { '1.output.0.version': 3, '2.output.0.version': 4, '5.output.0.settings.version': 4 },
+  },
+  {
+    scenario: 'basics',
+    case: 'backup copies',
+    changelog: 'Read the `version` of the backup settings before you change them',
+    now: { '1.output.0.version': 5 },
+  },
+  {
     scenario: 'programs',
     case: 'metric series',
     changelog: 'Watch `lineCalls` and `allLineHour` instead.',

@@ -110,7 +110,7 @@ export const actions: Coverage = {
     'handles encrypted backups and courier files': words(`
       backups.status backups.list backups.create backups.download backups.remove backups.configure backups.setKey backups.proven
       backupTarget.status backupTarget.test backupTarget.set backupTarget.retry backupTarget.sshKey restore.upload restore.sticks
-      restore.take restore.look restore.begin restore.progress backups.endDrill backups.test backups.testFailed
+      restore.take restore.look restore.begin restore.progress backups.endDrill backups.markKeySaved backups.test backups.testFailed
       backupTarget.replaceSshKey
       local.courierExport local.courierImport`),
     'reports on an export that the owner has uploaded': words(`

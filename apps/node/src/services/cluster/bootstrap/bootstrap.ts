@@ -109,6 +109,7 @@ export class Bootstrap implements Part {
       ...facility,
       displayName: facility.displayName ?? facility.owner,
       nodeName: this.#nodeName,
+      backupKey: facility.backupKey ?? null,
       // The CA must permit the addresses of the nodes that will join.
       publicNames: [...facility.publicNames, ...listedNodes(config, httpsPort()).map(({ host }) => host)],
       everyoneChannel: true,

@@ -44,9 +44,20 @@ export interface NewFacility {
   password: string
   /** Also creates the default channel `everyone`. */
   everyoneChannel?: boolean | undefined
-  /** The public backup key. Without `backupSigningKey`, backups are unsigned. */
-  backupKey?: string | undefined
+  /**
+   * The public half of a backup key that the installer already has. Absent: a key is created for the recovery kit. Null: nobody would
+   * receive the kit, and backups that nobody can open would only hide that the facility is unprotected.
+   */
+  backupKey?: string | null | undefined
+  /** Without it, the backups for `backupKey` are unsigned. */
   backupSigningKey?: string | undefined
+}
+
+export interface CreatedFacility {
+  owner: PersonRecord
+  recoveryCodes: string[]
+  /** The node forgets it. Null: set-up created no key. */
+  secretBackupKey: string | null
 }
 
 /** First set-up: from a node that knows nobody to a facility with its owner. */
@@ -116,7 +127,7 @@ export class SetupService {
   async complete(value: SetupInput, origin: Origin, auth: AuthService): Promise<SetupDone> {
     using _ = this.reserve()
     this.o.setupCode.check(value.code, origin.remote)
-    const { owner, recoveryCodes } = await this.create({
+    const { owner, recoveryCodes, secretBackupKey } = await this.create({
       ...value,
       displayName: value.displayName ?? value.owner,
     })
@@ -125,6 +136,7 @@ export class SetupService {
     return {
       login,
       recoveryCodes,
+      secretBackupKey,
       caFingerprint: this.o.folder.caFingerprint.colons,
       facility,
       nodeName,
@@ -133,13 +145,14 @@ export class SetupService {
   }
 
   /** Makes the facility; the caller has shown that it may. */
-  async create(value: NewFacility): Promise<{ owner: PersonRecord; recoveryCodes: string[] }> {
+  async create(value: NewFacility): Promise<CreatedFacility> {
     const { folder, proposer, passwords, directory, clock } = this.o
     checkPassword(value.password, {
       minLength: defaultPolicy.passwordMinLength,
       notEqualTo: [value.owner, value.displayName, value.facility, value.nodeName],
     })
     const codes = newRecoveryCodes()
+    const key = value.backupKey === undefined ? await newBackupKey() : null
     const domain = value.domain ?? domainFor(value.facility)
     const passwordHash = await passwords.hash(value.password, 'setup')
     await folder.limitTrust([domain, ...(value.publicNames ?? [])], clock.now())
@@ -164,18 +177,25 @@ export class SetupService {
         mustChange: false,
       },
       recoveryCodeHashes: codes.map((code) => code.hash),
-      settings: { policy: defaultPolicy, domain },
+      settings: {
+        policy: defaultPolicy,
+        domain,
+        ...(key && {
+          backup: { recipient: key.recipient },
+          'backup-signing': { recipient: key.recipient, signingKey: key.signingKey },
+        }),
+      },
     })
     folder.saveIdentity({ ...folder.identity, nodeName: value.nodeName, facility: value.facility })
     this.o.setupCode.finish()
     const actor = { id: ownerId, name: value.owner, remote: '' }
     if (value.everyoneChannel) await this.createEveryone(actor)
-    if (value.backupKey !== undefined) await this.setBackupKey(actor, value.backupKey, value.backupSigningKey)
+    if (value.backupKey) await this.setBackupKey(actor, value.backupKey, value.backupSigningKey)
     await this.o.onSetUp?.()
     const owner = directory.people.get(ownerId)
     if (owner === undefined)
       throw new HoldfastError('internal', "The owner was created but cannot be read. Check the node's log.")
-    return { owner, recoveryCodes: codes.map((code) => code.code) }
+    return { owner, recoveryCodes: codes.map((code) => code.code), secretBackupKey: key?.secret ?? null }
   }
 
   private async setBackupKey(owner: Actor, recipient: string, signingKey?: string): Promise<void> {
@@ -201,5 +221,8 @@ export class SetupService {
     await this.o.proposer.propose('channel.setDefault', owner, { id, isDefault: true, addEveryone: false })
   }
 }
+
+/** Loaded on demand, because a node that starts has no use for the library. */
+const newBackupKey = async () => (await import('../../../trust/recovery-key.ts')).newRecoveryKey()
 
 const alreadySetUp = () => new HoldfastError('already-set-up', 'This node is already set up; sign in.')

@@ -30,7 +30,7 @@ import { diskBounds, diskSpace } from '../../../platform/disk.ts'
 import { removeGently } from '../../../platform/gentle-removal.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
-import type { TestEnd, TestResult } from '../../../state/apply/backup.ts'
+import { recoveryRecipient, type TestEnd, type TestResult } from '../../../state/apply/backup.ts'
 import { type Actor, systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import type { KeptBackup, KeptBackups } from './kept-backups.ts'
@@ -192,7 +192,7 @@ export class BackupTests {
     const key = await parseRecoveryKey(text).catch(({ message }: Error) => {
       throw new HoldfastError('wrong-key', message)
     })
-    const history = publicKeyHistory(this.#o.db)
+    const history = publicKeyHistory(this.#o.db, recoveryRecipient(this.#o.directory))
     const [given, needed] = [history.lastIndexOf(key.recipient), history.lastIndexOf(about.recipient)]
     if (needed < 0 && about.facility !== this.#o.directory.settings.get('facility'))
       throw new HoldfastError(

@@ -51,7 +51,7 @@ import { BackupTests, type BackupTestsOptions } from './backup-tests.ts'
 import { type CreatedBackup, createBackup, KeysReplacedError } from './create-backup.ts'
 import { type KeptBackup, KeptBackups } from './kept-backups.ts'
 import { updateProtectionAlerts } from './protection-alerts.ts'
-import { defaultDueAt, defaultSchedule, dueAt } from './schedule.ts'
+import { defaultSchedule, nextBackupAt } from './schedule.ts'
 import { StickCopies } from './stick-copies.ts'
 import { backupFolderOf } from './targets/node-folder.ts'
 import { TargetCopies } from './targets/target-copies.ts'
@@ -239,6 +239,14 @@ export class Backups implements BackupsApi {
     return this.settings()
   }
 
+  async markKeySaved(caller: Caller): Promise<void> {
+    const { recipient, version } = this.settings()
+    if (recipient === null || testStatus(this.o.db, this.o.directory).isKeySaved) return
+    await this.o.proposer.propose('backup.configure', callerActor(caller), { version, change: { recipient } })
+    this.updateAlerts()
+    if (this.running === null) this.begin(systemActor, true)
+  }
+
   test(value: BackupTestInput, caller: Caller): Promise<RunningBackupTest> {
     return this.tests.begin(value, callerActor(caller))
   }
@@ -379,21 +387,21 @@ export class Backups implements BackupsApi {
 
   /** When this node makes the next one by itself. */
   private nextAt(): number | null {
-    const { recipient, schedule, nodes } = this.settings()
+    const { recipient, nodes } = this.settings()
     if (recipient === null || (nodes === 'leader' && !this.o.leads())) return null
     const made = Object.values(this.made())
     const { nodeId } = this.o.folder.identity
     const counted = nodes === 'leader' ? made : made.filter((each) => each.node === nodeId)
     // What a wrong clock dated ahead says nothing about when the next one is due.
     const now = this.o.clock.now()
-    const times = [
-      this.o.directory.settings.get('backup').scheduledAt ?? 0,
-      ...counted.map((each) => each.at),
-    ]
-    const doneAt = Math.max(0, ...times.filter((at) => at <= now))
-    const due = this.o.directory.settings.get('backup').schedule
-      ? dueAt(schedule, doneAt)
-      : defaultDueAt(doneAt, this.readyAt(now))
+    const times = counted.map((each) => each.at).filter((at) => at <= now)
+    const { schedule: chosen, scheduledAt = 0 } = this.o.directory.settings.get('backup')
+    const due = nextBackupAt({
+      chosen,
+      chosenAt: scheduledAt <= now ? scheduledAt : 0,
+      doneAt: times.length === 0 ? null : Math.max(...times),
+      readyAt: this.readyAt(now),
+    })
     if (due === null || this.failure === null) return due
     return Math.max(due, this.failure.at + retryMs)
   }
@@ -425,6 +433,7 @@ export class Backups implements BackupsApi {
       leads: leads(),
       setUpAt: Math.min(...[...directory.nodes.values()].map(({ addedAt }) => addedAt)),
       hasKey: recipient !== null,
+      isKeySaved: testStatus(db, directory).isKeySaved,
       hasBackup: Object.keys(this.made()).length > 0,
       schedule,
       target,

@@ -3,7 +3,7 @@ import { open, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { textOfError } from '@holdfast/api/contract/errors'
 import { msg } from '@holdfast/api/contract/node-text'
-import { recoveryKeysIn } from '@holdfast/api/contract/recovery-key-text'
+import { keyFileBytes, recoveryKeysIn } from '@holdfast/api/contract/recovery-key-text'
 import { type Text, withTexts } from '@holdfast/api/contract/text-fields'
 import type { LocalNode } from '../../../machine/local-node.ts'
 import type { AppliancePaths } from '../../../machine/paths.ts'
@@ -22,7 +22,6 @@ import { checkCopy, copyToStick, type FoundBackup, StickError, wholeBackups } fr
 
 /** Each part of an upload costs a TLS handshake. */
 const partBytes = 8 * 1024 * 1024
-const keyFileBytes = 4096
 
 export interface MachineSticksOptions {
   paths: AppliancePaths

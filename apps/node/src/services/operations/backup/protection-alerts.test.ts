@@ -9,7 +9,8 @@ const fresh: Protection = {
   now: 0,
   leads: true,
   setUpAt: 0,
-  hasKey: false,
+  hasKey: true,
+  isKeySaved: true,
   hasBackup: false,
   schedule: { kind: 'daily', at: '02:30' },
   target: null,
@@ -25,6 +26,8 @@ const copying = { hasBackup: true, target: { kind: 'node', node: 'b' } } as cons
 test.each<[string, Partial<Protection>, string[]]>([
   ['a new facility', {}, []],
   ['no backup after 1 hour', { now: hourMs }, ['backup-missing']],
+  ['no key after 1 hour', { now: hourMs, hasKey: false }, ['backup-missing']],
+  ['a key that nobody saved', { now: hourMs, hasBackup: true, isKeySaved: false }, ['backup-missing']],
   ['a follower', { now: hourMs, leads: false }, []],
   ['a failed test', { failedTest }, ['backup-test']],
   ['a failed test on a follower', { failedTest, leads: false }, []],

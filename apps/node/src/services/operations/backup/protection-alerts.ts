@@ -18,6 +18,8 @@ export interface Protection {
   leads: boolean
   setUpAt: number
   hasKey: boolean
+  /** Someone has shown that the secret key was kept. */
+  isKeySaved: boolean
   hasBackup: boolean
   schedule: BackupSchedule
   target: BackupTarget | null
@@ -46,11 +48,13 @@ export function updateProtectionAlerts(alerts: Pick<Alerts, 'raise' | 'clear'>, 
   }
 }
 
-function missing({ now, leads, setUpAt, hasKey, hasBackup }: Protection): NodeText | null {
-  if (!leads || hasBackup || now - setUpAt < graceMs) return null
-  return hasKey
-    ? msg`The facility has no backup. Create one now.`
-    : msg`The facility has no backup. Create a backup key to start daily backups.`
+function missing({ now, leads, setUpAt, hasKey, isKeySaved, hasBackup }: Protection): NodeText | null {
+  if (!leads || now - setUpAt < graceMs) return null
+  if (!hasKey) return msg`The facility has no backup. Create a backup key to start daily backups.`
+  if (!hasBackup) return msg`The facility has no backup. Create one now.`
+  return isKeySaved
+    ? null
+    : msg`No backup can be restored without the backup key, and nobody has confirmed that it was saved. Test a backup with the recovery kit from set-up. If you do not have the kit, create a new backup key.`
 }
 
 function testFailed({ leads, failedTest }: Protection): NodeText | null {

@@ -1,30 +1,12 @@
-/** The recovery key: an X25519 identity of age (age-encryption.org/v1). The node never has its secret half. */
-import { backupSigningKey } from '@holdfast/api/contract/backup-signing-key'
+/** Reads the backup key from a key file or a recovery kit. */
 import { recoveryKeysIn } from '@holdfast/api/contract/recovery-key-text'
-import { Decrypter, generateX25519Identity, identityToRecipient } from 'age-encryption'
+import { Decrypter } from 'age-encryption'
+import { type RecoveryKey, recoveryKeyOf } from '../../../trust/recovery-key.ts'
 import { RestoreRefusedError } from './errors.ts'
 
-/** A key file with its comments. */
-export const keyFileBytes = 4096
+export { newRecoveryKey, type RecoveryKey } from '../../../trust/recovery-key.ts'
 
-export interface RecoveryKey {
-  /** AGE-SECRET-KEY-1…; opens every backup made for it. */
-  secret: string
-  /** age1…; what the node encrypts to. */
-  recipient: string
-  /** What the node signs backups with; hex. */
-  signingKey: string
-}
-
-async function keyOf(secret: string): Promise<RecoveryKey> {
-  return { secret, recipient: await identityToRecipient(secret), signingKey: await backupSigningKey(secret) }
-}
-
-export async function newRecoveryKey(): Promise<RecoveryKey> {
-  return await keyOf(await generateX25519Identity())
-}
-
-/** The key in the text of a key file, as age and `holdfast backup key create` write it, or as it was typed. @throws RestoreRefusedError */
+/** The key in a recovery kit, in a key file as age writes it, or as it was typed. @throws RestoreRefusedError */
 export async function parseRecoveryKey(text: string): Promise<RecoveryKey> {
   const found = recoveryKeysIn(text)
   if (found.length !== 1)
@@ -34,7 +16,7 @@ export async function parseRecoveryKey(text: string): Promise<RecoveryKey> {
   const [secret = ''] = found
   try {
     new Decrypter().addIdentity(secret)
-    return await keyOf(secret)
+    return await recoveryKeyOf(secret)
   } catch {
     // The library's error quotes the key, so it is not kept as the cause.
     throw new RestoreRefusedError(

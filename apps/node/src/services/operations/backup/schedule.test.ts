@@ -1,6 +1,6 @@
 import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { defaultDueAt, dueAt } from './schedule.ts'
+import { dueAt, nextBackupAt } from './schedule.ts'
 
 const time = fc.integer({ min: Date.UTC(2024, 0), max: Date.UTC(2035, 0) })
 const dayMs = 86_400_000
@@ -46,9 +46,14 @@ test('regression: the day after clocks were put forward the daily backup is due 
   }
 })
 
-test('the default schedule starts 30 minutes after the key is set, then runs daily', () => {
+test('the first backup starts 5 minutes after set-up, whatever the schedule, unless that is off', () => {
   const noon = new Date(2026, 5, 1, 12).getTime()
-  const first = defaultDueAt(0, noon)
-  expect(new Date(first)).toEqual(new Date(2026, 5, 1, 12, 30))
-  expect(new Date(defaultDueAt(first, noon))).toEqual(new Date(2026, 5, 2, 2, 30))
+  const fresh = { chosen: undefined, chosenAt: 0, doneAt: null, readyAt: noon }
+  const first = noon + 5 * 60_000
+  expect(nextBackupAt(fresh)).toBe(first)
+  expect(nextBackupAt({ ...fresh, doneAt: first })).toBe(new Date(2026, 5, 2, 2, 30).getTime())
+  const weekly = { ...fresh, chosen: { kind: 'hours', every: 168 }, chosenAt: noon } as const
+  expect(nextBackupAt(weekly)).toBe(first)
+  expect(nextBackupAt({ ...weekly, doneAt: first })).toBe(first + 7 * dayMs)
+  expect(nextBackupAt({ ...fresh, chosen: { kind: 'off' } })).toBeNull()
 })

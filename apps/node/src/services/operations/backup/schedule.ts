@@ -5,11 +5,25 @@ const hourMs = 3600_000
 /** Applies once a backup key exists, until a user chooses a schedule. */
 export const defaultSchedule = { kind: 'daily', at: '02:30' } as const satisfies BackupSchedule
 /** Leaves time to finish a set-up, a restore or an update, or to choose another schedule. */
-const defaultDelayMs = 30 * 60_000
+export const settleMs = 5 * 60_000
 
-/** As `dueAt`, for the default schedule. @param readyAt when the key was set or the node started */
-export function defaultDueAt(doneAt: number, readyAt: number): number {
-  return Math.max(dueAt(defaultSchedule, doneAt) ?? 0, readyAt + defaultDelayMs)
+export interface ScheduleFacts {
+  /** The schedule that a user chose, and when; undefined: the default applies. */
+  chosen: BackupSchedule | undefined
+  chosenAt: number
+  /** When the newest backup that exists was created; null: there is none for the current key. */
+  doneAt: number | null
+  /** The later of the node's start and the last change of the key or the settings. */
+  readyAt: number
+}
+
+/** A facility without a backup does not wait for its schedule. Null: never. */
+export function nextBackupAt({ chosen, chosenAt, doneAt, readyAt }: ScheduleFacts): number | null {
+  const due = dueAt(chosen ?? defaultSchedule, Math.max(chosenAt, doneAt ?? 0))
+  if (due === null) return null
+  const settledAt = readyAt + settleMs
+  if (chosen === undefined) return doneAt === null ? settledAt : Math.max(due, settledAt)
+  return doneAt === null ? Math.min(due, settledAt) : due
 }
 
 /**

@@ -40,7 +40,7 @@ export function openFailure({ settings }: Pick<Directory, 'settings'>): FailedBa
 export function testStatus(
   db: Database.Database,
   directory: Pick<Directory, 'people' | 'settings'>,
-): Pick<BackupStatus, 'proven' | 'failedTest' | 'incompleteTest' | 'isKeyTested'> {
+): Pick<BackupStatus, 'proven' | 'failedTest' | 'incompleteTest' | 'isKeyTested' | 'isKeySaved'> {
   const latest = (action: string) => prepared(db, latestSql).get(`backup.${action}`) as TestEvent | undefined
   const [passed, failed, incomplete, keySet] = ['proven', 'test-failed', 'test-incomplete', 'key-set'].map(
     latest,
@@ -49,11 +49,14 @@ export function testStatus(
   const by = directory.people.get(passed?.actor ?? '')?.displayName ?? null
   const isIncomplete =
     incomplete !== undefined && incomplete.seq > Math.max(passed?.seq ?? 0, failed?.seq ?? 0)
+  const isKeyTested = prepared(db, keyTestedSql).get({ seq: keySet?.seq ?? 0 }) !== undefined
   return {
     proven: proof === undefined ? null : { ...proof, by },
     failedTest: openFailure(directory),
     incompleteTest: isIncomplete ? viewOf({ ...JSON.parse(incomplete.detail), at: incomplete.at }) : null,
-    isKeyTested: prepared(db, keyTestedSql).get({ seq: keySet?.seq ?? 0 }) !== undefined,
+    isKeyTested,
+    // People set a key after saving it. The key from set-up has no such event until then.
+    isKeySaved: keySet !== undefined || isKeyTested,
   }
 }
 
@@ -68,8 +71,9 @@ export function withTestResults(list: BackupList, { settings }: Pick<Directory, 
   return { ...list, files }
 }
 
-/** The facility's public backup keys, the oldest first. */
-export function publicKeyHistory(db: Database.Database): string[] {
-  const sql = `SELECT event ->> '$.detail.recipient.after' FROM audit_event WHERE action = 'backup.key-set' ORDER BY seq`
-  return db.prepare(sql).pluck().all() as string[]
+/** The facility's public backup keys, the oldest first. The key from set-up has no event of its own. */
+export function publicKeyHistory(db: Database.Database, current: string | null): string[] {
+  const sql = `SELECT event ->> '$.detail.recipient.before', event ->> '$.detail.recipient.after' FROM audit_event WHERE action = 'backup.key-set' ORDER BY seq`
+  const changes = db.prepare(sql).raw().all() as (string | null)[][]
+  return [...new Set([...changes.flat(), current].toReversed())].filter((key) => key !== null).toReversed()
 }
