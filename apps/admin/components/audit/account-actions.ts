@@ -236,7 +236,7 @@ export const accountActions: Record<string, ActionWords> = {
   },
   'message.edited': {
     title: t`Message edited`,
-    meaning: t`The details contain hashes of the previous and the new text, but not the text itself.`,
+    meaning: t`The details say which message was edited, but contain neither the previous nor the new text.`,
   },
   'message.resent': {
     title: t`Undelivered messages resent`,
@@ -324,7 +324,7 @@ export const accountActions: Record<string, ActionWords> = {
   'message.unpinned': { title: t`Message unpinned`, meaning: t`The details show its sequence number.` },
   'message.deleted': {
     title: t`Message deleted`,
-    meaning: t`The text was deleted. The details contain its hash.`,
+    meaning: t`The details say which message was deleted, but do not contain its text.`,
   },
   'device.enrolled': {
     title: t`Device enrolled`,

@@ -3,7 +3,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Logger } from '../platform/logger.ts'
 import { randomToken } from '../platform/random.ts'
-import { encodeBatch, isSignIn } from '../state/commands.ts'
+import { encodeBatch, isSignIn, salted } from '../state/commands.ts'
 import type { FacilityTime } from './facility-time.ts'
 import type { Commit, Log, Settle } from './log.ts'
 import {
@@ -126,13 +126,9 @@ export class LocalLog implements Log {
     }
     this.storesSince = this.gathersSince
     this.batches += 1
+    const commands = this.inflight.map((w) => w.command)
     this.writer.post(
-      encodeBatch(
-        this.options.nodeId,
-        this.batches,
-        this.options.clock.now(),
-        this.inflight.map((w) => w.command),
-      ),
+      salted(encodeBatch(this.options.nodeId, this.batches, this.options.clock.now(), commands)),
     )
   }
 

@@ -92,7 +92,7 @@ export const firstReadable = ({ floor, members }: ChannelRecord, personNo: numbe
 
 /**
  * An edit is a new entry with the text and the files of its message, and would open what is closed to the person.
- * Deleting would destroy it, and leave its hash in the audit log, by which a short text is guessed.
+ * Deleting would destroy it.
  * A program that only posts gets no entry at all.
  * @throws HoldfastError `not-found`
  */

@@ -21,6 +21,8 @@ export const features = {
   addressHeartbeats: '0.6.0',
   /** A core node spools the alarms of a gateway's clients. */
   delegatedSpool: '0.6.0',
+  /** The audit events of edits, deletions and silences have no hash of a text. */
+  auditWithoutHashes: '0.6.0',
   /** The state machine makes a forward's quote, and keeps it current. */
   forwards: '0.6.0',
   /** A chat bot becomes a source with its first alarm. */

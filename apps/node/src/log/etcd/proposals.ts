@@ -2,7 +2,7 @@ import type { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import type { Clock } from '../../platform/clock.ts'
 import type { Logger } from '../../platform/logger.ts'
-import { encodeBatch } from '../../state/commands.ts'
+import { encodeBatch, salted } from '../../state/commands.ts'
 import type { Outcome } from '../../state/machine.ts'
 import { heldBatches } from '../../state/sequencer.ts'
 import type { Settle } from '../log.ts'
@@ -188,13 +188,8 @@ export class Proposals {
     const waiting = queue.take({ items: limits.batchCommands, size: proposalBounds.batchCharacters })
     this.numbers += 1
     const no = this.numbers
-    const text = encodeBatch(
-      this.nodeId,
-      no,
-      this.now(),
-      waiting.map((w) => w.command),
-      epoch,
-    )
+    const commands = waiting.map((w) => w.command)
+    const text = salted(encodeBatch(this.nodeId, no, this.now(), commands, epoch))
     const startedAt = this.clock.monotonic()
     const value = encodeEntry(text)
     const waitedMs = startedAt - this.queuedAt

@@ -9,6 +9,7 @@ import { faultKeyOf } from '../alarms/alarm.ts'
 import { AlarmRows } from '../alarms/alarm-rows.ts'
 import { alarmRefOf } from '../alarms/alarm-view.ts'
 import type { Applying } from '../applying.ts'
+import { auditedFaultKey } from '../audit/text-hashes.ts'
 import type { Participant } from '../conversation.ts'
 import { admitDutyOperation, admitSilenceOperation } from '../duty/admit.ts'
 import { afterRelease, afterTake } from '../duty/roles.ts'
@@ -114,11 +115,12 @@ export const applySilence = withNotice((applying, operation, by) => {
   const subject = [directory.people.get(source ?? '')?.displayName, key?.replaceAll(/\s+/g, ' ')]
     .filter(Boolean)
     .join(' / ')
+  const silenced = { source, key: auditedFaultKey(directory, key) }
   if (operation.name === 'endSilence') {
-    applying.audit(actor, { action: 'alarm.silence-ended', target, detail: { source, key } })
+    applying.audit(actor, { action: 'alarm.silence-ended', target, detail: silenced })
     return msg`Ended the maintenance silence of "${subject}".`
   }
-  applying.audit(actor, { action: 'alarm.silenced', target, detail: { source, key, until, reason: note } })
+  applying.audit(actor, { action: 'alarm.silenced', target, detail: { ...silenced, until, reason: note } })
   if (shelved)
     return {
       ...msg`Shelved "${subject}" for ${deadlineValue(until - at)}: "${note}".`,

@@ -3,10 +3,10 @@
  * entries of their own that change an earlier one, so that a client that resumes after a sequence misses nothing.
  */
 
-import { createHash } from 'node:crypto'
 import { editedData } from '@holdfast/api/contract/message-data'
 import { msg } from '@holdfast/api/contract/node-text'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
+import { textHashes } from '../audit/text-hashes.ts'
 import { AuthorsBetween } from '../authors.ts'
 import type { Actor, ReceiptsCommand } from '../commands.ts'
 import { admit, isMember, type Participant } from '../conversation.ts'
@@ -109,7 +109,7 @@ export const applyEdit: OnMessage = (applying, operation, { channel, person, row
   applying.audit(actorOf(person), {
     action: 'message.edited',
     target: channel.id,
-    detail: { seq: target, by: stored.seq, before: digest(row.body), after: digest(body) },
+    detail: { seq: target, by: stored.seq, ...textHashes(applying.directory, row.body, body) },
   })
   if (row.data !== null && body !== row.body) reviseAlarm(applying, operation, person, stored.seq)
   followOriginal(applying, row)
@@ -142,7 +142,7 @@ export const applyDelete: OnMessage = (applying, { clientId, edge }, { channel, 
   applying.audit(actorOf(person), {
     action: 'message.deleted',
     target: channel.id,
-    detail: { seq: target, by: stored.seq, before: digest(row.body) },
+    detail: { seq: target, by: stored.seq, ...textHashes(applying.directory, row.body) },
   })
   followOriginal(applying, row)
   return stored
@@ -269,4 +269,3 @@ export const messageHandlers = {
 const dataText = (data: object | undefined): string | null =>
   data === undefined ? null : JSON.stringify(data)
 const actorOf = (person: PersonRecord) => ({ id: person.id, name: person.name, remote: '' })
-export const digest = (body: string): string => createHash('sha256').update(body).digest('hex')

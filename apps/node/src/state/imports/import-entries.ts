@@ -5,8 +5,9 @@ import { operations } from '@holdfast/api/contract/operations'
 import { demandAnnotationRoom } from '../apply/annotations.ts'
 import { append } from '../apply/entries.ts'
 import { insertFile } from '../apply/files.ts'
-import { digest, maxPins, timeAtSql } from '../apply/messages.ts'
+import { maxPins, timeAtSql } from '../apply/messages.ts'
 import { type Applying, refuse } from '../applying.ts'
+import { textHashes } from '../audit/text-hashes.ts'
 import type { Actor } from '../commands.ts'
 import type { Participant } from '../conversation.ts'
 import { channelNoOf, messageKey, seqOf } from '../keys.ts'
@@ -176,7 +177,7 @@ function storeEdit(applying: Applying, entry: ImportedEntry, by: Participant, ac
   applying.audit(actor, {
     action: 'message.edited',
     target: by.channel.id,
-    detail: { seq: seqOf(key), by: seq, before: digest(row.body), after: digest(body) },
+    detail: { seq: seqOf(key), by: seq, ...textHashes(applying.directory, row.body, body) },
   })
 }
 
