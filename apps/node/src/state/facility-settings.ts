@@ -2,7 +2,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import type { FacilitySettings } from '@holdfast/api/contract/settings'
 import type { ChannelRecord, Directory } from './directory.ts'
 
-/** What a new facility starts with. */
+/** The value of each setting that a facility has not stored. */
 export const defaultPolicy = {
   deviceApproval: 'manual',
   deviceRequired: false,
@@ -30,6 +30,9 @@ export const defaultPolicy = {
   uncheckedFiles: 'send',
   fileRetentionDays: null,
 } satisfies Omit<FacilitySettings, 'facility' | 'version'>
+
+/** What a new facility starts with. An update must not apply the differences: they would delete messages or stop scripts. */
+export const initialPolicy = { ...defaultPolicy, directRetention: true }
 
 export const offlineLeaseMs = (directory: Directory): number =>
   facilitySettings(directory).offlineSignInHours * 3_600_000

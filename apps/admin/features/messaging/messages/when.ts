@@ -35,3 +35,7 @@ export const writtenText = (writtenAt: number, storedAt: number): string =>
   dayKey(writtenAt) === dayKey(storedAt)
     ? t`(written at ${{ time: clockTime(writtenAt) }}, during an outage)`
     : t`(written on ${{ date: fullTime(writtenAt) }}, during an outage)`
+
+/** A notice stands under the day on which it was stored, so one that was written on another day shows its date. */
+export const noticeTime = ({ at, writtenAt = at }: { at: number; writtenAt?: number | undefined }): string =>
+  dayKey(writtenAt) === dayKey(at) ? clockTime(writtenAt) : fullTime(writtenAt)

@@ -27,7 +27,7 @@ import type { Author } from '../../../live/people/author.tsx'
 import { EntryText } from '../../../live/use-entry-text.ts'
 import type { MessageActions } from '../messages/message-actions.ts'
 import { closesGroup, timeline } from '../messages/timeline.ts'
-import { clockTime, dayTitle } from '../messages/when.ts'
+import { dayTitle, noticeTime } from '../messages/when.ts'
 import { useAlarmSlots } from '../slots/alarm-slots.ts'
 import { useUrgent } from '../urgent/use-urgent.ts'
 import { useUrgentOpening } from '../urgent/use-urgent-opening.ts'
@@ -248,8 +248,7 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
               <p key={item.key} className={css.notice} data-seq={item.entry.seq} dir="auto">
                 {/^(added|duty|silence)-/.test(item.entry.id) && (
                   <>
-                    <bdi>{authorOf(item.entry.from).displayName}</bdi>,{' '}
-                    {clockTime(item.entry.writtenAt ?? item.entry.at)}:{' '}
+                    <bdi>{authorOf(item.entry.from).displayName}</bdi>, {noticeTime(item.entry)}:{' '}
                   </>
                 )}
                 <EntryText text={item.entry.body} of={item.entry} />

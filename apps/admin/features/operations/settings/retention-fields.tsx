@@ -31,6 +31,15 @@ export function RetentionFields({ saved, ...fields }: RetentionFieldsProps) {
         label={t`Apply this retention to all direct conversations`}
         description={t`This includes existing conversations. If this is off, each conversation keeps the period that applied when it was started.`}
       />
+      {!isDirect && days !== null && (
+        <Alert
+          isInline
+          isLiveRegion
+          component="p"
+          variant="warning"
+          title={t`This retention does not apply to existing direct conversations.`}
+        />
+      )}
       {isDirect && isChanged && retentionDaysSchema.safeParse(days).success && <Preview days={days} />}
     </>
   )

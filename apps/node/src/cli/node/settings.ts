@@ -72,6 +72,10 @@ async function set(setting: string, value: string, flags: SetFlags): Promise<voi
   const settings = await update({ [key]: parseValue(key, value) }, flags)
   if (flags.json) printJson(settings)
   else print(`${key} is now ${text(settings[key])}.`)
+  if (key === 'defaultRetentionDays' && settings.defaultRetentionDays !== null && !settings.directRetention)
+    note(
+      'This retention does not apply to existing direct conversations. To include them, run: holdfast settings set directRetention true',
+    )
 }
 
 async function update(input: Record<string, unknown>, flags: SetFlags): Promise<FacilitySettings> {

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest'
-import { idOf, owner, type TestMachine } from '../machine-fixture.ts'
+import { commandTypes, systemActor } from '../commands.ts'
+import { idOf, owner, sequenceFault, type TestMachine } from '../machine-fixture.ts'
 import { machinePool } from '../machine-pool-fixture.ts'
 import { encodeOperation, operationOf } from '../operations/codec.ts'
+import { noticeKeptMs } from './access-notices.ts'
 
 // Olga (1) manages the private channel 1, in which anna (2) is a member, and the announcement channel 3.
 const [anna, eva, fred, channel] = [idOf('p', 2), idOf('p', 6), idOf('p', 7), idOf('c', 1)]
@@ -127,4 +129,27 @@ test('a self-appointed manager loses the channel together with the staff role', 
   appoint(machine, eva)
   machine.control('person.setRole', { id: eva, role: 'member' })
   expect(add(machine, fred)).toEqual(refused)
+})
+
+test('regression: a short retention removes the messages, but the notices only after their minimum time', () => {
+  using machine = facility()
+  const dayMs = 86_400_000
+  add(machine, eva)
+  add(machine, fred)
+  const kept = machine.db.prepare('SELECT body, at AS writtenAt FROM message WHERE kind = 3').all()
+  const postedAt = machine.db.prepare('SELECT max(at) FROM message').pluck().get() as number
+  perform(machine, 2, { t: 'send', body: 'added- is no way to keep a message', id: 'added-1-1' })
+  machine.db.prepare('UPDATE channel SET retentionDays = 1 WHERE id = ?').run(channel)
+  machine.restart()
+  const remainingAt = (at: number) => {
+    for (const node of machine.machine.directory.nodes.keys())
+      machine.control('time.tell', { node, now: at, certain: at }, systemActor)
+    machine.apply([[commandTypes.control, 'channel.expire', systemActor, { id: channel, floor: 1000 }]], at)
+    return machine.db.prepare('SELECT body, writtenAt FROM message WHERE key >> 32 = 1 ORDER BY key').all()
+  }
+  expect(kept).toHaveLength(2)
+  expect(remainingAt(postedAt + 2 * dayMs)).toEqual(kept)
+  expect(remainingAt(postedAt + noticeKeptMs - dayMs)).toEqual(kept)
+  expect(remainingAt(postedAt + noticeKeptMs + dayMs)).toEqual([])
+  expect(sequenceFault(machine.db)).toBeNull()
 })

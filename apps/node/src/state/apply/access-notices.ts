@@ -2,16 +2,27 @@
  * Tells a private or announcement channel that staff have used their role to enter it or to open it to others. The entries have the kind
  * `notice`, which nobody can edit or delete.
  */
+import { entryKinds } from '@holdfast/api/contract/names'
 import { joinTexts, msg, type NodeText, personValue } from '@holdfast/api/contract/node-text'
 import { isAppointedManager } from '@holdfast/api/contract/permissions/facts'
 import type { Role } from '@holdfast/api/contract/policy'
+import type { Row } from '@holdfast/db'
+import { certainTime } from '../agreed-time.ts'
 import type { Applying } from '../applying.ts'
 import { factsOf, type Participant } from '../conversation.ts'
-import type { PersonRecord } from '../directory.ts'
+import type { ChannelRecord, PersonRecord } from '../directory.ts'
+import { coreSupports } from '../feature-gates.ts'
+import { isProtectedNotice } from '../operations/target.ts'
 import { append, writtenByNode } from './entries.ts'
 
 /** A notice names at most this many people, and counts the others. */
 const maxNames = 5
+
+/** A channel shows a notice for at least this long, whatever its retention. */
+export const noticeKeptMs = 30 * 86_400_000
+
+/** SQL condition for the client IDs of these notices. */
+export const addedNoticeSql = "clientId > 'added-' AND clientId < 'added.'"
 
 const roleTexts: Record<Role, NodeText> = {
   owner: msg`Owner`,
@@ -88,4 +99,35 @@ export function announceDefault(applying: Applying, by: Participant): void {
   post(applying, by, msg`By the role ${role}: made this a default channel, which new people join.`, [
     'default',
   ])
+}
+
+type NoticeRow = Row<'message', 'key' | 'sender' | 'clientId' | 'kind' | 'body' | 'data'> & { since: number }
+
+/**
+ * Posts the recent notices among the entries that are about to expire again, with their original time. Otherwise staff could hide
+ * their access by shortening the retention. Leaving a notice in place would keep all later messages too, because sequences have no gaps.
+ * @param range the keys of the first expiring entry and of the first one that stays
+ */
+export function carryNoticesOver(
+  applying: Applying,
+  channel: ChannelRecord,
+  range: readonly [number, number],
+): void {
+  const { directory } = applying
+  if (!coreSupports(directory, 'keptAccessNotices')) return
+  const rows = applying.all<NoticeRow>(
+    `SELECT key, sender, clientId, kind, body, data, coalesce(writtenAt, at) AS since FROM message
+     WHERE key >= ? AND key < ? AND ${addedNoticeSql} AND since > ? ORDER BY key`,
+    ...range,
+    (certainTime(directory) ?? applying.at) - noticeKeptMs,
+  )
+  for (const row of rows) {
+    const { key, body, data, since: writtenAt } = row
+    const person = directory.peopleByNo.get(row.sender)
+    if (person === undefined || !(entryKinds[row.kind] === 'notice' || isProtectedNotice(row))) continue
+    // The previous key makes the ID unique. It replaces the channel's number, which an erasure does not read.
+    const clientId = row.clientId.split('-').with(2, String(key)).join('-')
+    const text = { stored: body, body, data, files: null, priority: 0, target: null }
+    append(applying, { channel, person, clientId, kind: 'notice', writtenAt, ...text })
+  }
 }

@@ -151,9 +151,6 @@ export function setSelfAppointed(
   )
 }
 
-/** SQL condition for the client ids of these notices. */
-export const addedNoticeSql = "clientId > 'added-' AND clientId < 'added.'"
-
 /** Splits a stored notice around its list of names; null: it is another message. `personNos` is empty if its client ID lists none. */
 export function parseAddedNotice({ clientId, body }: { clientId: string; body: string }): {
   auditSeq: number

@@ -5,6 +5,7 @@ import type { Alarm } from '../alarms/alarm.ts'
 import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { retentionDaysOf } from '../facility-settings.ts'
 import { messageKey } from '../keys.ts'
+import { carryNoticesOver } from './access-notices.ts'
 import { announceExpiry } from './alarm-expiry.ts'
 import { dropAlarms } from './alarms.ts'
 import { releaseFiles } from './file-release.ts'
@@ -27,6 +28,7 @@ const expire: Handler<{ id: string; floor: number }> = (applying, p, actor) => {
   if (floor <= channel.floor) return 0
   const range = [messageKey(channel.no, channel.floor), messageKey(channel.no, floor)] as const
   const removed = floor - channel.floor
+  carryNoticesOver(applying, channel, range)
   let alarms: Alarm[] = []
   followExpiry(applying, range, () => {
     releaseFiles(applying, ...range)

@@ -10,7 +10,7 @@ import type { Clock } from '../../../platform/clock.ts'
 import { newId } from '../../../platform/random.ts'
 import { type Actor, systemActor } from '../../../state/commands.ts'
 import type { Directory, PersonRecord } from '../../../state/directory.ts'
-import { defaultPolicy, facilitySettings } from '../../../state/facility-settings.ts'
+import { defaultPolicy, facilitySettings, initialPolicy } from '../../../state/facility-settings.ts'
 import { sharedAddressInsteadOf } from '../../../state/shared-address.ts'
 import { hostnameIn, isSiteHost } from '../../../state/site-names.ts'
 import { fingerprint } from '../../../trust/certificates.ts'
@@ -178,7 +178,7 @@ export class SetupService {
       },
       recoveryCodeHashes: codes.map((code) => code.hash),
       settings: {
-        policy: defaultPolicy,
+        policy: initialPolicy,
         domain,
         ...(key && {
           backup: { recipient: key.recipient },
