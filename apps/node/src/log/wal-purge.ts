@@ -6,8 +6,13 @@ const intervalMs = 10_000
 /** The writer waits this long for readers. After that, the next interval tries again. */
 const busyTimeoutMs = 50
 
-/** The columns of cluster.db whose change removes a text. An erasure changes a person's `name`, which purges the other names too. */
-export const textTables = { message: 'body, files, data', set_aside: 'body', person: 'name' }
+/** The columns of cluster.db whose change removes a text or a key. An erasure changes a person's `name`, which purges the other names too. */
+export const textTables = {
+  message: 'body, files, data',
+  set_aside: 'body',
+  person: 'name',
+  file_key: 'secret',
+}
 
 /** @param run asks the thread that writes the databases */
 export const walPurgeJob = (run: () => Promise<unknown>): Job =>

@@ -153,6 +153,7 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
     ),
   }),
   'file.key': fc.record({ secret: line, recipient: fc.constantFrom('age1a', 'age1b') }),
+  'file.seal-key': fc.record({ secret: line, recipient: fc.constantFrom('age1a', 'age1b') }),
   'file.renew-key': fc.record({ secret: line, recipient: fc.constantFrom('age1a', 'age1b') }),
   'file.rewrapped': fc.record({ node: line, files: fc.nat() }),
   'file.add': fc.record(

@@ -1,9 +1,11 @@
+import { createPrivateKey } from 'node:crypto'
 import { join } from 'node:path'
 import type { DeviceKey } from '@holdfast/api/client/device-key'
 import { createKeyFile, loadKeyFile } from '@holdfast/api/client/node-key-file'
 import { TrustFileError } from './errors.ts'
 import { readPrivateText, writePrivately } from './private-files.ts'
 import { type Prove, prover } from './relay-proof.ts'
+import { sealingKeyOf } from './sealed.ts'
 
 /** The key with which this edge node authenticates to the core. */
 const fileOf = (dataFolder: string): string => join(dataFolder, 'secrets', 'edge.key')
@@ -35,11 +37,19 @@ export async function loadEdgeKey(dataFolder: string): Promise<DeviceKey> {
 }
 
 /** Returns the function with which a relay signs its claims about connections. @throws TrustFileError if the key is missing */
-export function loadProver(dataFolder: string): Prove {
+export const loadProver = (dataFolder: string): Prove => prover(readJwk(dataFolder))
+
+/** Derives a key for secrets that this edge node stores. @throws TrustFileError if its own key is missing */
+export function edgeSealingKey(dataFolder: string, purpose: string): Buffer {
+  const key = createPrivateKey({ key: readJwk(dataFolder), format: 'jwk' })
+  return sealingKeyOf(key.export({ type: 'pkcs8', format: 'pem' }).toString(), purpose)
+}
+
+function readJwk(dataFolder: string): JsonWebKey {
   const file = fileOf(dataFolder)
   const text = readPrivateText(file)
   if (text === null) throw missing(file)
-  return prover(JSON.parse(text) as JsonWebKey)
+  return JSON.parse(text) as JsonWebKey
 }
 
 const missing = (file: string) =>

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { openDatabase } from '@holdfast/db'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { SegmentFile } from '../../src/services/files/store/segment-file.ts'
+import { readFileKeys } from '../../src/services/files/store/stored-keys.ts'
 import { identityOf } from '../../src/trust/age-format.ts'
 import { startCluster, type TestNodes } from '../cluster-harness.ts'
 import { ask, upload } from '../file-client.ts'
@@ -28,7 +29,7 @@ const isAt = (node: TestNode, id: string) => existsSync(pathOf(node, id))
 function newestKey({ dataDir }: TestNode): string {
   const db = openDatabase(join(dataDir, 'cluster.db'), { role: 'reader' })
   try {
-    return db.prepare('SELECT secret FROM file_key ORDER BY no DESC LIMIT 1').pluck().get() as string
+    return readFileKeys(db, dataDir)[0]?.secret ?? ''
   } finally {
     db.close()
   }

@@ -25,6 +25,8 @@ export const features = {
   auditWithoutHashes: '0.6.0',
   /** Retention posts a recent notice of staff access again instead of removing it. */
   keptAccessNotices: '0.6.0',
+  /** The files' keys are stored encrypted. */
+  sealedFileKeys: '0.6.0',
   /** The state machine makes a forward's quote, and keeps it current. */
   forwards: '0.6.0',
   /** A chat bot becomes a source with its first alarm. */

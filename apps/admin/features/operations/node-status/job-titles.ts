@@ -75,6 +75,7 @@ const titles: Record<string, string> = {
   'member-record': t`Publishing node details`,
   'membership-review': t`Assigning channels to programs`,
   'mfa-enrolment': t`Second-factor enrolment`,
+  'file-key': t`File key`,
   'mfa-key': t`Second-factor key`,
   'offline-devices': t`Offline device check`,
   'offline-lease': t`Offline lease renewal`,

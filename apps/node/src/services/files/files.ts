@@ -25,7 +25,7 @@ import type { FileCopies } from './replication/file-copies.ts'
 import { Scanner } from './scan/scanner.ts'
 import { listFiles } from './sent-files.ts'
 import { CoreEndpoint } from './site/core-endpoint.ts'
-import { FileKeys, newKey } from './store/file-keys.ts'
+import { FileKeys } from './store/file-keys.ts'
 import { hasFiles } from './store/file-log.ts'
 import { FileStore } from './store/file-store.ts'
 import { Leftovers } from './store/leftovers.ts'
@@ -37,6 +37,7 @@ import { UploadRecords } from './upload/upload-records.ts'
 import { type Uploads, workerUploads } from './upload/worker-uploads.ts'
 
 const sweepEveryMs = 10 * 60_000
+const sealEveryMs = 60_000
 /** Files that one command forgets. */
 const forgetFiles = 500
 
@@ -92,6 +93,13 @@ export class Files implements Part, FilesApi {
     stalledAfterMs: sweepEveryMs,
     run: () => this.sweep(),
   })
+  readonly #sealing = new Job({
+    name: 'file-key',
+    everyMs: sealEveryMs,
+    leaderOnly: true,
+    runsAtStart: true,
+    run: () => this.keys.sealStored(),
+  })
   readonly jobs: readonly Job[]
 
   constructor(options: FilesOptions) {
@@ -103,6 +111,7 @@ export class Files implements Part, FilesApi {
     this.#logFolder = join(folder.path, 'file-log')
     const data = {
       databaseFile: folder.clusterFile,
+      keyHolder: { kind: 'core', dataFolder: folder.path } as const,
       folder: this.folder,
       uploadFolder: this.#records.folder,
       logFolder: this.#logFolder,
@@ -182,7 +191,7 @@ export class Files implements Part, FilesApi {
       isSound: async ({ id, size, digest }) => (await store.ask('check', { id, size, digest })) === 'sound',
       repair: (file) => this.#repair(file),
     })
-    this.jobs = [this.#cleanup, ...this.#scrub.jobs, ...this.#scanner.jobs]
+    this.jobs = [this.#cleanup, this.#sealing, ...this.#scrub.jobs, ...this.#scanner.jobs]
   }
 
   async start(): Promise<void> {
@@ -217,7 +226,7 @@ export class Files implements Part, FilesApi {
 
   async renewKey(caller: Caller): Promise<void> {
     demandDevice(this.#o.core.directory, caller)
-    await this.#o.core.proposer.propose('file.renew-key', callerActor(caller), await newKey())
+    await this.#o.core.proposer.propose('file.renew-key', callerActor(caller), await this.keys.create())
   }
 
   /** Gives up uploads that nobody continues, content that no row knows, and files that were never sent. */

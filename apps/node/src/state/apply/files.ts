@@ -135,6 +135,11 @@ const renewKey: Handler<{ secret: string; recipient: string }> = (applying, { se
   applying.audit(actor, { action: 'file.key-renewed', target: 'files', detail: { recipient } })
 }
 
+/** Replaces a key that was stored unencrypted. */
+const sealKey: Handler<{ secret: string; recipient: string }> = (applying, { secret, recipient }) => {
+  applying.run('UPDATE file_key SET secret = ? WHERE recipient = ?', secret, recipient)
+}
+
 /** The files of a node open with the newest keys only. */
 const rewrapped: Handler<{ node: string; files: number }> = (applying, { node, files }, actor) =>
   applying.audit(actor, { action: 'file.rewrapped', target: 'files', detail: { node, files } })
@@ -382,6 +387,7 @@ const repaired: Handler<{ id: string; node: string }> = (applying, { id, node },
 
 export const fileHandlers = {
   'file.key': { apply: addKey, by: 'node' },
+  'file.seal-key': { apply: sealKey, by: 'node' },
   'file.renew-key': { apply: renewKey, by: 'person' },
   'file.rewrapped': { apply: rewrapped, by: 'node' },
   'file.add': { apply: add, by: 'person' },

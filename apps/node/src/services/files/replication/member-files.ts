@@ -67,6 +67,8 @@ export class MemberFiles implements Part, FileCopies {
   readonly jobs = [
     new Job({ name: 'file-replication', everyMs: lookEveryMs, runsAtStart: true, run: () => this.#look() }),
   ]
+  /** A member can check a copy only once it has the CA key, which decrypts the files' keys. */
+  readonly hears = { certificates: () => this.jobs[0]?.wake() }
 
   constructor(core: Authority, cluster: ClusterNode, files: Files) {
     this.#core = core

@@ -1,6 +1,7 @@
 /** The metadata and the encryption key of an edge node's file cache, in a database of their own. */
 import { openDatabase } from '@holdfast/db'
 import type Database from 'better-sqlite3'
+import { isPlain, type KeyPair, storedKeysSql } from '../store/stored-keys.ts'
 
 /**
  * `queued`: uploaded during an outage, so this is the only copy · `unsent`: the core has it, but no replicated message carries it yet ·
@@ -45,10 +46,19 @@ export class CacheIndex {
     return this.#db.prepare<[], string>('SELECT recipient FROM file_key').pluck().all()
   }
 
-  addKey({ secret, recipient }: { secret: string; recipient: string }): void {
+  addKey({ secret, recipient }: KeyPair): void {
     this.#durably(() =>
       this.#db.prepare('INSERT OR IGNORE INTO file_key VALUES (1, ?, ?)').run(secret, recipient),
     )
+  }
+
+  /** Encrypts a key that the previous release stored, and leaves no copy in the write-ahead log. */
+  sealKeys(sealed: (key: KeyPair) => KeyPair): void {
+    for (const key of this.#db.prepare<[], KeyPair>(storedKeysSql).all().filter(isPlain)) {
+      const sql = 'UPDATE file_key SET secret = @secret WHERE recipient = @recipient'
+      this.#durably(() => this.#db.prepare(sql).run(sealed(key)))
+      this.#db.pragma('wal_checkpoint(TRUNCATE)')
+    }
   }
 
   add(file: CachedFile): void {

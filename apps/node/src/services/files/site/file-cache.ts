@@ -5,8 +5,10 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { limits } from '@holdfast/api/contract/limits'
 import type { Clock } from '../../../platform/clock.ts'
 import type { Logger } from '../../../platform/logger.ts'
+import { seal } from '../../../trust/sealed.ts'
 import { newKey } from '../store/file-keys.ts'
 import { FileStore } from '../store/file-store.ts'
+import { cacheSealingKey, type KeyPair, placeOf } from '../store/stored-keys.ts'
 import { partBytes } from '../upload/parts.ts'
 import { demandRoom } from '../upload/room.ts'
 import { UploadRecords } from '../upload/upload-records.ts'
@@ -30,6 +32,8 @@ export interface Copy {
 
 export interface FileCacheOptions {
   folder: string
+  /** The node's own key in it encrypts the cache's key. */
+  dataFolder: string
   maxBytes: number
   clock: Pick<Clock, 'now' | 'monotonic'>
   logger: Logger
@@ -47,13 +51,17 @@ export class FileCache {
   constructor(options: FileCacheOptions) {
     this.#o = options
     this.maxBytes = options.maxBytes
-    const { folder, logger } = options
+    const { folder, dataFolder, logger } = options
     mkdirSync(folder, { recursive: true, mode: 0o700 })
     const databaseFile = join(folder, 'index.db')
     this.index = new CacheIndex(databaseFile)
     this.records = new UploadRecords(join(folder, 'uploads'))
     const folders = { folder: join(folder, 'files'), logFolder: join(folder, 'file-log') }
-    this.store = new FileStore({ databaseFile, uploadFolder: this.records.folder, ...folders }, logger)
+    const keyHolder = { kind: 'edge', dataFolder } as const
+    this.store = new FileStore(
+      { databaseFile, keyHolder, uploadFolder: this.records.folder, ...folders },
+      logger,
+    )
   }
 
   get(id: string): CachedFile | undefined {
@@ -61,8 +69,17 @@ export class FileCache {
   }
 
   async recipients(): Promise<string[]> {
-    if (this.index.recipients().length === 0) this.index.addKey(await newKey())
+    if (this.index.recipients().length === 0) this.index.addKey(this.#sealed(await newKey()))
     return this.index.recipients()
+  }
+
+  /** Do not call it during an update's trial: a rollback keeps the cache, and the previous release needs its key unencrypted. */
+  sealStoredKey(): void {
+    this.index.sealKeys((key) => this.#sealed(key))
+  }
+
+  #sealed({ secret, recipient }: KeyPair): KeyPair {
+    return { secret: seal(cacheSealingKey(this.#o.dataFolder), secret, placeOf(recipient)), recipient }
   }
 
   /** The size of the largest file that could be copied by evicting only files last used before `usedAt`. */

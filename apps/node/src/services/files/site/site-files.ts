@@ -24,6 +24,8 @@ import { SiteUploads } from './site-uploads.ts'
 const tickMs = 2000
 /** At this interval, upkeep runs even if nothing has changed. */
 const upkeepMs = 60_000
+/** Longer than an update's trial. */
+const sealAfterMs = 15 * 60_000
 
 export class SiteFiles implements Part {
   readonly name = 'site-files'
@@ -65,6 +67,7 @@ export class SiteFiles implements Part {
   readonly jobs = [
     new Job({ name: 'file-cache', everyMs: tickMs, runsAtStart: true, run: () => this.#tick() }),
     new Job({ name: 'file-cleanup', everyMs: upkeepMs, run: () => this.#upkeep() }),
+    new Job({ name: 'file-key', everyMs: sealAfterMs, run: () => this.cache.sealStoredKey() }),
     new Job({
       name: 'file-prefetch',
       everyMs: tickMs,
@@ -82,7 +85,13 @@ export class SiteFiles implements Part {
     this.#log = log
     const { folder, clock, logger } = core
     const maxBytes = config.fileCacheMb * 1024 ** 2
-    this.cache = new FileCache({ folder: join(folder.path, 'file-cache'), maxBytes, clock, logger })
+    this.cache = new FileCache({
+      folder: join(folder.path, 'file-cache'),
+      dataFolder: folder.path,
+      maxBytes,
+      clock,
+      logger,
+    })
     this.#replica = new ReplicaFiles(core)
     this.#client = new CoreClient(core, log, this.cache)
     this.#fetches = new Fetches(folder.nodeDb, () => clock.now())

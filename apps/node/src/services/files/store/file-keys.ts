@@ -2,8 +2,13 @@
 import { msg } from '@holdfast/api/contract/node-text'
 import type Database from 'better-sqlite3'
 import type { Authority } from '../../../data/authority.ts'
+import { randomToken } from '../../../platform/random.ts'
 import { systemActor } from '../../../state/commands.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
+import { keptAuthorities } from '../../../trust/files.ts'
+import { FactorKey } from '../../identity/factors/factor-key.ts'
 import type { FileStore } from './file-store.ts'
+import { isPlain, type KeyPair, placeOf, storedKeysSql } from './stored-keys.ts'
 
 /** Files that get new heads in one question to the thread. */
 const rewrapFiles = 100
@@ -21,6 +26,7 @@ export interface FileKeysOptions {
 export class FileKeys {
   readonly #o: FileKeysOptions
   readonly #newest: Database.Statement
+  readonly #sealing: FactorKey
   /** What that gave: each file that comes asks several times. */
   #recipient: string | undefined
   /** For whom all files here are known to be. */
@@ -33,6 +39,27 @@ export class FileKeys {
   constructor(options: FileKeysOptions) {
     this.#o = options
     this.#newest = options.core.db.prepare('SELECT recipient FROM file_key ORDER BY no DESC LIMIT 1').pluck()
+    const { directory, proposer, folder } = options.core
+    const authorities = () => keptAuthorities(folder.path)
+    this.#sealing = new FactorKey({ directory, proposer, authorities, random: randomToken })
+  }
+
+  /** A new key, in the form in which it is proposed and stored. */
+  async create(): Promise<KeyPair> {
+    const key = await newKey()
+    return coreSupports(this.#o.core.directory, 'sealedFileKeys') ? this.#sealed(key) : key
+  }
+
+  /** Encrypts the keys that the previous release stored, once every core node can decrypt them. */
+  async sealStored(): Promise<void> {
+    const { db, directory, proposer } = this.#o.core
+    if (!coreSupports(directory, 'sealedFileKeys')) return
+    for (const key of db.prepare<[], KeyPair>(storedKeysSql).all().filter(isPlain))
+      await proposer.propose('file.seal-key', systemActor, await this.#sealed(key))
+  }
+
+  async #sealed({ secret, recipient }: KeyPair): Promise<KeyPair> {
+    return { secret: await this.#sealing.seal(secret, placeOf(recipient)), recipient }
   }
 
   stop(): void {
@@ -55,7 +82,7 @@ export class FileKeys {
   async orNew(): Promise<string[]> {
     const known = this.recipients()
     if (known.length > 0) return known
-    await this.#o.core.proposer.propose('file.key', systemActor, await newKey())
+    await this.#o.core.proposer.propose('file.key', systemActor, await this.create())
     return this.recipients()
   }
 
@@ -125,7 +152,7 @@ export class FileKeys {
   }
 }
 
-export async function newKey(): Promise<{ secret: string; recipient: string }> {
+export async function newKey(): Promise<KeyPair> {
   // Loaded when it is needed for once: a node that starts has no use for it.
   const { generateX25519Identity, identityToRecipient } = await import('age-encryption')
   const secret = await generateX25519Identity()

@@ -1,5 +1,7 @@
 /** What the main thread asks of the thread that stores files. */
+
 import type { FileRecord, LargestQuery, Sums } from './file-queries.ts'
+import type { KeyHolder } from './stored-keys.ts'
 
 /** A file that comes from another node grows beside the uploads, under this ending. */
 export const incomingEnding = '.part'
@@ -7,6 +9,7 @@ export const incomingEnding = '.part'
 export interface StoreData {
   /** cluster.db, which has the facility's keys. */
   databaseFile: string
+  keyHolder: KeyHolder
   /** Whole files. */
   folder: string
   /** Uploads that are not whole. */

@@ -20,13 +20,14 @@ import {
   type StoreCalls,
   type StoreData,
 } from './store-protocol.ts'
+import { type KeyPair, secretOf, storedKeysSql } from './stored-keys.ts'
 import { putWhole } from './whole-files.ts'
 
 lowerPriority()
-const { databaseFile, folder, uploadFolder, logFolder } = workerData as StoreData
+const { databaseFile, keyHolder, folder, uploadFolder, logFolder } = workerData as StoreData
 for (const each of [folder, uploadFolder, logFolder]) mkdirSync(each, { recursive: true, mode: 0o700 })
 const database = openDatabase(databaseFile, { role: 'reader' })
-const keys = database.prepare('SELECT secret FROM file_key ORDER BY no DESC').pluck()
+const keys = database.prepare<[], KeyPair>(storedKeysSql)
 
 const queries = new FileQueries(database)
 
@@ -36,11 +37,11 @@ const turns = new Map<string, Promise<unknown>>()
 /** Making a key of its text costs more than all else that is done for a small file. */
 const made = new Map<string, KeyObject>()
 function identities(): KeyObject[] {
-  return (keys.all() as string[]).map((secret) => {
-    const identity = made.get(secret) ?? identityOf(secret)
-    made.set(secret, identity)
-    return identity
-  })
+  return keys
+    .all()
+    .map((key) =>
+      made.getOrInsertComputed(key.recipient, () => identityOf(secretOf(key, database, keyHolder))),
+    )
 }
 const files = new OpenFiles(identities)
 const log = await FileLog.open(folder, logFolder)
@@ -119,6 +120,8 @@ async function check(
   { size, digest }: { size: number; digest: string },
 ): Promise<StoreCalls['check']['answer']> {
   if (!existsSync(path)) return 'missing'
+  // Throws if this node cannot decrypt the keys yet, which says nothing about the file.
+  identities()
   // Its head is looked at too.
   files.leave(path)
   try {

@@ -69,20 +69,25 @@ export class FactorKey {
 
   #key(): Buffer {
     const sealed = this.#o.directory.settings.get('factors.key') ?? ''
-    if (this.#opened?.sealed !== sealed) this.#opened = { sealed, key: this.#open(sealed) }
-    return this.#opened.key
+    if (this.#opened?.sealed === sealed) return this.#opened.key
+    const key = openFactorKey(sealed, this.#o.authorities())
+    if (key === null)
+      throw new HoldfastError(
+        'internal',
+        'This node cannot decrypt one-time code secrets: they were stored with a different CA key. Use a recovery code.',
+      )
+    this.#opened = { sealed, key }
+    return key
   }
+}
 
-  #open(sealed: string): Buffer {
-    for (const outer of this.#outerKeys()) {
-      const key = opened(outer, sealed)
-      if (key !== null) return Buffer.from(key, 'base64url')
-    }
-    throw new HoldfastError(
-      'internal',
-      'This node cannot decrypt one-time code secrets: they were stored with a different CA key. Use a recovery code.',
-    )
+/** @param sealed the setting `factors.key` @returns null if none of these authorities opens it */
+export function openFactorKey(sealed: string, authorities: readonly KeyedCertificate[]): Buffer | null {
+  for (const { key: authorityKey } of authorities) {
+    const key = opened(sealingKeyOf(authorityKey, purpose), sealed)
+    if (key !== null) return Buffer.from(key, 'base64url')
   }
+  return null
 }
 
 function opened(outer: Uint8Array, sealed: string): string | null {

@@ -43,7 +43,8 @@ import type { Directory } from '../../../state/directory.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
 import { settingUpdatedAt } from '../../../state/settings/settings.ts'
 import { issuerOf, trustPaths } from '../../../trust/files.ts'
-import { type FileKey, RekeyedFiles } from '../../../upgrade/rekeyed-files.ts'
+import { RekeyedFiles } from '../../../upgrade/rekeyed-files.ts'
+import { needsPreviousCa, readFileKeys } from '../../files/store/stored-keys.ts'
 import { BackupDisk } from './backup-disk.ts'
 import { linkedFiles } from './backup-files.ts'
 import { listBackups, sweepTemporary } from './backup-folder.ts'
@@ -93,10 +94,7 @@ export class Backups implements BackupsApi {
   private readonly startedAt: number
   private readonly folder: string
   private readonly kept: KeptBackups
-  private readonly rekeyed = new RekeyedFiles(
-    () => this.o.db.prepare('SELECT secret, recipient, at FROM file_key').all() as FileKey[],
-    linkedFiles,
-  )
+  private readonly rekeyed = new RekeyedFiles(() => readFileKeys(this.o.db, this.o.folder.path), linkedFiles)
   private readonly disk: BackupDisk
   private readonly sticks: StickCopies
   private readonly abort = new AbortController()
@@ -297,6 +295,9 @@ export class Backups implements BackupsApi {
     try {
       // A backup without the authority's key would make a node that no client trusts.
       issuerOf(folder.trust.authority)
+      // A backup contains only the current CA, which must decrypt the files' keys.
+      if (needsPreviousCa(this.o.db, folder.path))
+        throw new HoldfastError('busy', 'The CA is being replaced; try again in a minute.')
       const created = await createBackup({
         folder: this.folder,
         clusterFile: folder.clusterFile,

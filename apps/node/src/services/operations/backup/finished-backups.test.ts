@@ -69,7 +69,13 @@ test('regression: no writer of the node changes a finished backup', async () => 
   const log = await FileLog.open(folder, logFolder)
   await log.add({ id: logged, pieces: [new Uint8Array(rewrapped(facility, live(logged)))] })
   const store = new FileStore(
-    { databaseFile, folder, uploadFolder, logFolder },
+    {
+      databaseFile,
+      keyHolder: { kind: 'core', dataFolder: facility.dataDir },
+      folder,
+      uploadFolder,
+      logFolder,
+    },
     createLogger({ level: 'silent' }),
   )
   await using _ = { [Symbol.asyncDispose]: () => store.stop() }

@@ -8,6 +8,7 @@ import { openDatabase, type Row } from '@holdfast/db'
 import { syncFolder } from '../../../platform/files.ts'
 import { identityOf, isWellFormed, isWrappedFor } from '../../../trust/age-format.ts'
 import { SegmentFile } from '../../files/store/segment-file.ts'
+import { readFileKeys } from '../../files/store/stored-keys.ts'
 import { type Place, readParts, sentFilesSql, storedHead } from './backup-files.ts'
 import type { RecoveryKey } from './recovery-key.ts'
 
@@ -37,7 +38,7 @@ export async function restoreFiles(
   locations: ReadonlyMap<string, Place> | null,
   { folder, key, isTrial }: { folder: string; key: RecoveryKey; isTrial: boolean },
 ): Promise<{ files: BackupContent; lostFiles: LostFiles[] }> {
-  const { files, secrets, recipients } = readFiles(join(folder, 'cluster.db'))
+  const { files, secrets, recipients } = readFiles(folder)
   const lost = new Map<FileFault, LostFiles>()
   const restored: BackupContent = { count: 0, bytes: 0, missing: 0 }
   const to = join(folder, 'files')
@@ -84,13 +85,10 @@ export async function restoreFiles(
   }
 }
 
-function readFiles(database: string) {
-  const db = openDatabase(database, { role: 'reader' })
+function readFiles(folder: string) {
+  const db = openDatabase(join(folder, 'cluster.db'), { role: 'reader' })
   try {
-    const keys = db.prepare('SELECT secret, recipient FROM file_key ORDER BY no DESC').all() as {
-      secret: string
-      recipient: string
-    }[]
+    const keys = readFileKeys(db, folder)
     return {
       files: db
         .prepare(`SELECT id, name, size, lower(hex(digest)) AS digest ${sentFilesSql}`)
