@@ -151,6 +151,10 @@ export const accountActions: Record<string, ActionWords> = {
     title: t`Sign-in methods revoked`,
     meaning: t`A new password replaced one that someone else had set. Devices, second factors and recovery codes added in the meantime were revoked.`,
   },
+  'person.credentials-revoked': {
+    title: t`Credentials revoked with a password change`,
+    meaning: t`The person changed their password. This voided their recovery codes, and revoked the credentials that they did not keep.`,
+  },
   'person.password': {
     title: t`Password set`,
     meaning: t`A new password was set, and all of the user’s sessions were ended.`,

@@ -91,6 +91,11 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
     mustChange: fc.boolean(),
     keepSession: fc.option(sessionId),
   }),
+  'person.changePassword': fc.record({
+    passwordHash: hash,
+    session: sessionId,
+    keep: fc.option(fc.constant([])),
+  }),
   'person.confirm': fc.record({ id: personId, updatedAt: fc.integer({ min: 1000, max: 1030 }) }),
   ...tokenPayloads,
   ...profilePayloads,

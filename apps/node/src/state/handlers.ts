@@ -30,6 +30,7 @@ import { messageHandlers } from './apply/messages.ts'
 import { noticeHandlers } from './apply/notices.ts'
 import { oidcHandlers } from './apply/oidc.ts'
 import { pagerHandlers } from './apply/pagers.ts'
+import { passwordChangeHandlers } from './apply/password-change.ts'
 import { personHandlers } from './apply/people.ts'
 import { preferenceHandlers } from './apply/preferences.ts'
 import { profileHandlers } from './apply/profiles.ts'
@@ -81,6 +82,7 @@ const table = {
   ...referenceHandlers,
   ...deviceHandlers,
   ...pagerHandlers,
+  ...passwordChangeHandlers,
   ...factorHandlers,
   ...settingsHandlers,
   ...caHandlers,

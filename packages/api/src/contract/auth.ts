@@ -41,8 +41,19 @@ export const changePasswordInput = z.object({
   /** Not needed by those who have shown a second factor within the last minutes. */
   current: passwordSchema.optional(),
   next: passwordSchema,
+  /** The IDs of the credentials that the person recognises. All others are revoked. Omitted: all are kept. */
+  keep: z.array(z.string().max(100)).max(limits.listRows).optional(),
 })
 export type ChangePasswordInput = z.infer<typeof changePasswordInput>
+
+/** Something that gives access without the password, and that anyone who knew the password could have added. */
+export interface Credential {
+  id: string
+  kind: 'passkey' | 'code' | 'pager' | 'device' | 'token' | 'grant' | 'invitation'
+  /** Of a token, its program's name; of a grant, its action. An invitation of a cluster node has none. */
+  name: string
+  createdAt: number
+}
 
 /** `password` as `current` above. */
 export const renewRecoveryCodesInput = z.object({ password: passwordSchema.optional() })
@@ -111,6 +122,7 @@ export interface AuthApi {
   needsDevice(caller: Caller): boolean
   languages(caller: Caller): AccountLanguages
   setLanguage(value: LanguageInput, caller: Caller): Promise<void>
+  credentials(caller: Caller): Credential[]
   changePassword(value: ChangePasswordInput, caller: Caller): Promise<void>
   /** Replaces all of the caller's codes. */
   renewRecoveryCodes(

@@ -18,6 +18,8 @@ export interface NoticeDetail {
   'factors-reset': { by: string; isDone: boolean }
   /** They chose a password while it was not known who has the account: so many of what was added meanwhile have ended. */
   'ways-in-ended': { devices: number; factors: number; recoveryCodes: number }
+  /** A password change voided their unused recovery codes. */
+  'recovery-codes-voided': { remote: string }
   /** An owner linked or unlinked the account, which revoked these credentials. */
   'link-changed': { by: string; pagers: number; devices: number; factors: number; recoveryCodes: number }
   /** A recovery code was used, and the password is another one. */

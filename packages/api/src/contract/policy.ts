@@ -54,6 +54,7 @@ export const policy = {
   'auth.failover': { who: 'session', result: 'own' },
   'auth.changePassword': { who: 'session', result: 'enters' },
   'auth.renewRecoveryCodes': { who: 'session', result: 'enters' },
+  'auth.credentials': { who: 'session', result: 'own' },
   'auth.sessions': { who: 'session', result: 'own' },
   'auth.endSession': { who: 'session', result: 'own' },
   'factors.mine': { who: 'session', result: 'own' },

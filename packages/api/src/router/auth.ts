@@ -60,6 +60,8 @@ export const auth = router({
     .mutation(({ ctx: { services, cookieOrigin: origin, caller }, input }) =>
       origin === undefined ? null : (services.failover?.issue({ ...input, origin }, caller) ?? null),
     ),
+  /** What a password change revokes unless it is told to keep it. */
+  credentials: procedure.query(({ ctx }) => ctx.services.auth.credentials(ctx.caller)),
   changePassword: procedure
     .input(changePasswordInput)
     .mutation(({ ctx, input }) => ctx.services.auth.changePassword(input, ctx.caller)),

@@ -23,44 +23,49 @@ const schema = renewRecoveryCodesInput.required()
 const noPasswordSchema = z.object({ password: z.string() })
 const empty = { password: '' }
 
+/** Creates recovery codes, and holds their kit until it is closed. */
+export function useNewKit() {
+  const session = useSession()
+  const state = useQuery(trpc.setup.state.queryOptions())
+  const [kit, setKit] = useState<RecoveryKit | null>(null)
+  const renew = async (proof: { password?: string }) => {
+    const { recoveryCodes } = await api.auth.renewRecoveryCodes.mutate(proof)
+    const { facility, nodeName = '', caFingerprint = '' } = state.data ?? {}
+    setKit({
+      facility: facility ?? '',
+      nodeName,
+      owner: session.name,
+      caFingerprint,
+      recoveryCodes,
+      madeAt: nodeNow(),
+    })
+  }
+  return { kit, renew, close: () => setKit(null), isReady: state.data !== undefined }
+}
+
 /** New recovery codes in place of the old ones, shown until the person says that they are kept. */
 export function RenewCodes() {
   const session = useSession()
-  const state = useQuery(trpc.setup.state.queryOptions())
+  const { kit, renew, close, isReady } = useNewKit()
   const mine = useQuery(trpc.factors.mine.queryOptions())
   const providers = useOwnProviders()
   const isLocal = providers.length === 0
   const hasPassword = isLocal ? (mine.data?.hasPassword ?? true) : providers.includes('ldap')
   const recoveryCodesLeft = mine.data?.recoveryCodesLeft
-  const [kit, setKit] = useState<RecoveryKit | null>(null)
   const form = useSchemaForm({
     schema: hasPassword ? schema : noPasswordSchema,
     values: empty,
     refusals: { 'wrong-credentials': ['password', t`The password is incorrect.`] },
     send: async (checked) => {
-      const { recoveryCodes } = await api.auth.renewRecoveryCodes.mutate(hasPassword ? checked : {})
-      const { facility, nodeName = '', caFingerprint = '' } = state.data ?? {}
-      setKit({
-        facility: facility ?? '',
-        nodeName,
-        owner: session.name,
-        caFingerprint,
-        recoveryCodes,
-        madeAt: nodeNow(),
-      })
+      await renew(hasPassword ? checked : {})
       return empty
     },
   })
 
-  if (kit !== null) return <RenewedKit kit={kit} onDone={() => setKit(null)} />
+  if (kit !== null) return <RenewedKit kit={kit} onDone={close} />
 
   return (
-    <SchemaForm
-      form={form}
-      submit={t`Create new recovery codes`}
-      variant="secondary"
-      isReady={state.data !== undefined}
-    >
+    <SchemaForm form={form} submit={t`Create new recovery codes`} variant="secondary" isReady={isReady}>
       <Content component="p">
         {isLocal ? (
           <Trans>
@@ -87,7 +92,7 @@ export function RenewCodes() {
   )
 }
 
-function RenewedKit({ kit, onDone }: { kit: RecoveryKit; onDone: () => void }) {
+export function RenewedKit({ kit, onDone }: { kit: RecoveryKit; onDone: () => void }) {
   const may = useAllowed()
   const disks = useKitDiskKeys(may('security.diskKeys'))
   const finish = () => {

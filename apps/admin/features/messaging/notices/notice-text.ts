@@ -60,6 +60,10 @@ const texts: { [K in NoticeKind]: (detail: NoticeDetail[K]) => NoticeText } = {
     title: t`A recovery code was used`,
     text: t`Someone at ${remote} signed in with it and chose a new password. ${plural(codesLeft, { one: '# code is left.', other: '# codes are left.' })}`,
   }),
+  'recovery-codes-voided': ({ remote }) => ({
+    title: t`Your previous recovery codes no longer work`,
+    text: t`Your password was changed from ${remote}. If you have not saved new codes since then, create them under My account.`,
+  }),
   'recovery-codes': ({ remote }) => ({
     title: t`New recovery codes`,
     text:

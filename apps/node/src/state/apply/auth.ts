@@ -1,13 +1,17 @@
+import type { Row } from '@holdfast/db'
 import { addressesOf } from '../../platform/networks.ts'
 import { hashToken } from '../../trust/tokens.ts'
 import { certainTime } from '../agreed-time.ts'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import { updateOutcome } from '../audit/update-outcome.ts'
+import type { Actor } from '../commands.ts'
+import { coreSupports } from '../feature-gates.ts'
 import { tell } from '../notices.ts'
 import { isPagerSession } from '../pager-session.ts'
 import { sessionLife } from '../session-life.ts'
 import type { Setting, SettingValue } from '../settings/table.ts'
 import { askForPassword, passwordChosen } from './closed-history.ts'
+import { removeFactor } from './factor-removal.ts'
 import { dropGivenPowers } from './given-powers.ts'
 import { endSessions, insertPerson, type PersonAddPayload, personOf } from './people.ts'
 import {
@@ -167,6 +171,14 @@ const loginFailed: Handler<LoginFailedPayload> = (applying, p, actor) => {
   return lockedUntil
 }
 
+/** A passkey signs in without the password. Its owner would not need a recovery code, so it is lost or somebody else's. */
+function removePasskeys(applying: Applying, actor: Actor): void {
+  if (!coreSupports(applying.directory, 'passwordChange')) return
+  const sql = "SELECT id, kind, name FROM factor WHERE personId = ? AND kind = 'passkey' ORDER BY id"
+  for (const passkey of applying.all<Row<'factor', 'id' | 'kind' | 'name'>>(sql, actor.id))
+    removeFactor(applying, passkey, actor)
+}
+
 const recover: Handler<{
   personId: string
   codeHash: string
@@ -192,6 +204,7 @@ const recover: Handler<{
   endSessions(applying, p.personId)
   revokePagersOf(applying, p.personId, { actor, reason: 'a recovery code was used' })
   dropGivenPowers(applying, person)
+  removePasskeys(applying, { ...actor, id: person.id, name: person.name })
   passwordChosen(applying, person, { sessionId: null, actor })
   forgetBrowsers(applying, p.personId)
   applying.changed('person', p.personId)

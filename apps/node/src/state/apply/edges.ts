@@ -41,7 +41,7 @@ const invite: Handler<InvitePayload> = (applying, p, actor) => {
   const before = [...edges.values()].find(({ name }) => name === p.name)
   if (before !== undefined && before.key !== null)
     refuse('name-taken', `An edge node named ${p.name} already exists; to replace it, remove it first.`)
-  if (before !== undefined) forget(applying, before.id)
+  if (before !== undefined) forgetEdge(applying, before.id)
   else if (edges.size >= maxEdges) refuse('too-many', `The limit of ${maxEdges} edge nodes is reached.`)
   const expiresAt = applying.at + p.lifeMs
   applying.run(
@@ -186,7 +186,7 @@ const remove: Handler<RemovePayload> = (applying, p, actor) => {
   if (told !== null && !Number.isSafeInteger(told)) refuse('bad-request', 'The time must be a number of ms.')
   const edge = applying.directory.edges.get(p.id)
   if (edge !== undefined) {
-    forget(applying, p.id)
+    forgetEdge(applying, p.id)
     if (edge.key !== null) rememberEdge(applying, edge)
   }
   const former = p.isLost ? formerEdge(applying, p.id) : undefined
@@ -211,7 +211,7 @@ const remove: Handler<RemovePayload> = (applying, p, actor) => {
   return messages
 }
 
-function forget(applying: Applying, id: string): void {
+export function forgetEdge(applying: Applying, id: string): void {
   applying.run('DELETE FROM edge WHERE id = ?', id)
   applying.changed('edge', id)
   deleteSetting(applying, `offline-users:${id}`)
@@ -221,13 +221,13 @@ function forget(applying: Applying, id: string): void {
 /** @param by name of who made them; absent: all */
 export function dropEdgeInvitations(applying: Applying, by?: string): void {
   for (const { id, key, createdBy } of [...applying.directory.edges.values()])
-    if (key === null && (by === undefined || createdBy === by)) forget(applying, id)
+    if (key === null && (by === undefined || createdBy === by)) forgetEdge(applying, id)
 }
 
 export function dropGrantedEdges(applying: Applying, grantId: string): void {
   for (const { id, key } of [...applying.directory.edges.values()])
     if (key === null && applying.get('SELECT 1 FROM edge WHERE id = ? AND grantId = ?', id, grantId))
-      forget(applying, id)
+      forgetEdge(applying, id)
 }
 
 export const edgeHandlers = {

@@ -11,6 +11,7 @@ import { refuseProviderAccount } from '../identities/local-password.ts'
 import { tell } from '../notices.ts'
 import { storeSetting } from '../store-setting.ts'
 import { insertRecoveryCodes } from './auth.ts'
+import { removeFactor } from './factor-removal.ts'
 import { admitAccountChange, endSessions, personOf } from './people.ts'
 import { demandSession } from './session-locations.ts'
 
@@ -119,26 +120,13 @@ const use: Handler<UsePayload> = (applying, p, actor) => {
 
 const remove: Handler<{ id: string }> = (applying, { id }, actor) => {
   const factor = ownFactor(applying, id, actor)
-  applying.run('DELETE FROM factor WHERE id = ?', id)
   const person = personOf(applying, actor.id)
+  const lackedBefore = lackingFactor(applying.directory, person)
+  removeFactor(applying, factor, actor)
   if (person.identities.length === 0 && !hasWayIn(applying, actor.id))
     refuse('conflict', 'You could not sign in without this passkey; set a password first.')
-  const left = applying.all<{ kind: FactorKind }>('SELECT kind FROM factor WHERE personId = ?', actor.id)
-  const isNeeded =
-    lackingFactor(applying.directory, person) === null &&
-    lackingFactor(
-      applying.directory,
-      person,
-      left.map(({ kind }) => kind),
-    ) !== null
-  if (isNeeded) refuse('conflict', 'Facility policy requires this second factor; add another one first.')
-  applying.changed('person', actor.id)
-  applying.audit(actor, {
-    action: 'factor.removed',
-    target: actor.id,
-    detail: { name: actor.name, kind: factor.kind, factor: factor.name },
-  })
-  tell(applying, actor.id, 'factor-removed', { name: factor.name, remote: actor.remote })
+  if (lackedBefore === null && lackingFactor(applying.directory, personOf(applying, actor.id)) !== null)
+    refuse('conflict', 'Facility policy requires this second factor; add another one first.')
 }
 
 /** Removes all factors of somebody who lost them. Of the helpdesk two have to ask for it, one after the other. */

@@ -72,7 +72,7 @@ export const actions: Coverage = {
       groups.remove groups.addMembers groups.removeMembers`),
     'signs in, or manages sign-in methods': words(`
       auth.login auth.loginWithPasskey auth.recover auth.prove auth.logout auth.setLanguage auth.me auth.changePassword auth.renewRecoveryCodes
-      auth.failover auth.sessions auth.endSession factors.mine factors.addCode factors.newPasskey factors.addPasskey factors.passkeyRequest
+      auth.failover auth.credentials auth.sessions auth.endSession factors.mine factors.addCode factors.newPasskey factors.addPasskey factors.passkeyRequest
       factors.dropPassword factors.remove terminals.ask terminals.about terminals.confirm terminals.answer local.ownerCode
       oidc.get oidc.set oidc.remove oidc.test oidc.offer oidc.begin oidc.beginLink oidc.finish oidc.login oidc.prove ldap.get
       ldap.set ldap.remove ldap.test ldap.groups ldapSync.status ldapSync.preview ldapSync.run identities.list identities.link

@@ -308,3 +308,25 @@ test.each([
   node.machine.control('person.setPassword', another)
   await expect(begun).rejects.toMatchObject({ code })
 })
+
+test('the password alone does not remove a second factor in a password change', async () => {
+  using node = await nodeBehind(() => {})
+  const { sessionId } = await node.login('olga')
+  const caller = { ...ownerCaller, sessionId }
+  const factor = { id: idOf('f', 1), kind: 'code', name: 'phone', key: 'k', counter: 0, drift: 0 }
+  node.machine.control('factor.add', {
+    ...factor,
+    credentialId: null,
+    relyingParty: null,
+    keepSession: sessionId,
+  })
+  const change = { current: password, next: 'kV9#mq2$Lx77', keep: [] }
+  await expect(node.auth.changePassword(change, caller)).rejects.toMatchObject({ code: 'proof-needed' })
+  const withoutDevice = { ...caller, isProven: true, deviceMissing: true } as const
+  await expect(node.auth.changePassword(change, withoutDevice)).rejects.toMatchObject({
+    code: 'device-required',
+  })
+  expect(node.auth.credentials(caller)).toMatchObject([{ id: factor.id, kind: 'code', name: 'phone' }])
+  await node.auth.changePassword(change, { ...caller, isProven: true })
+  expect(node.auth.credentials(caller)).toEqual([])
+})

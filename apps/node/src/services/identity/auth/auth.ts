@@ -1,7 +1,8 @@
-import { proofNeeded } from '@holdfast/api/contract/access'
+import { proofNeeded, refusalOf } from '@holdfast/api/contract/access'
 import type {
   AuthApi,
   ChangePasswordInput,
+  Credential,
   LanguageInput,
   LoginInput,
   ProveInput,
@@ -17,8 +18,10 @@ import { plainName } from '@holdfast/api/contract/name-text'
 import type { AccountLanguages } from '@holdfast/api/contract/preferences'
 import type { RemoteCore } from '../../../data/standing.ts'
 import { callerActor } from '../../../state/commands.ts'
+import { credentialsOf } from '../../../state/credentials.ts'
 import type { DeviceRecord, PersonRecord } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import { identityOf, providersOf } from '../../../state/identities/identity.ts'
 import { refuseProviderAccount } from '../../../state/identities/local-password.ts'
 import { accountLanguages } from '../../../state/preferences.ts'
@@ -179,7 +182,25 @@ export class AuthService implements AuthApi {
     await this.lifecycle.markReauthenticated(caller)
   }
 
-  /** @throws HoldfastError `wrong-credentials`, `locked-out`, `rate-limited`, `weak-password` */
+  /** Empty while a core node could not revoke them with a password change. */
+  credentials({ personId, sessionId }: Caller): Credential[] {
+    const { db, directory, clock } = this.o
+    const person = directory.people.get(personId)
+    if (person === undefined || !coreSupports(directory, 'passwordChange')) return []
+    const rows = { all: <T>(sql: string, ...args: unknown[]) => db.prepare(sql).all(...args) as T[] }
+    return credentialsOf({ rows, directory, at: clock.now() }, person, sessionId)
+  }
+
+  /** A password alone must not remove a second factor, nor anything from a session that may not list the credentials. */
+  private admitRevocation(keep: readonly string[], caller: Caller): void {
+    const refusal = refusalOf('auth.credentials', caller)
+    if (refusal !== null) throw refusal
+    const ended = this.credentials(caller).filter(({ id }) => !keep.includes(id))
+    if (!caller.isProven && ended.some(({ kind }) => kind === 'code' || kind === 'passkey'))
+      throw proofNeeded()
+  }
+
+  /** @throws HoldfastError `wrong-credentials`, `locked-out`, `rate-limited`, `weak-password`, `proof-needed` */
   async changePassword(value: ChangePasswordInput, caller: Caller): Promise<void> {
     const { passwords, directory, proposer } = this.o
     refuseProviderAccount(directory.people.get(caller.personId))
@@ -191,12 +212,16 @@ export class AuthService implements AuthApi {
     })
     if (value.next === value.current)
       throw new HoldfastError('weak-password', 'The new password is the same as the old one; choose another.')
-    await proposer.propose('person.setPassword', callerActor(caller), {
-      id: caller.personId,
-      passwordHash: await passwords.hash(value.next, caller.name),
-      mustChange: false,
-      keepSession: caller.sessionId,
-    })
+    const { keep = null } = value
+    if (keep !== null) this.admitRevocation(keep, caller)
+    const [actor, session] = [callerActor(caller), caller.sessionId]
+    const passwordHash = await passwords.hash(value.next, caller.name)
+    if (coreSupports(directory, 'passwordChange'))
+      await proposer.propose('person.changePassword', actor, { passwordHash, session, keep })
+    else {
+      const password = { id: actor.id, passwordHash, mustChange: false, keepSession: session }
+      await proposer.propose('person.setPassword', actor, password)
+    }
   }
 
   /** @throws HoldfastError `wrong-credentials`, `locked-out`, `rate-limited`, `proof-needed` */

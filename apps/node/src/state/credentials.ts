@@ -1,0 +1,50 @@
+/** What gives access to an account, or in its name, without its password. */
+import type { Credential } from '@holdfast/api/contract/auth'
+import { pagerPlatform } from '@holdfast/api/contract/pager-link'
+import { allowed } from '@holdfast/api/contract/policy'
+import { wasShownOn } from './apply/session-locations.ts'
+import type { RowReader } from './authors.ts'
+import type { Directory, PersonRecord } from './directory.ts'
+
+const factorsSql = 'SELECT id, kind, name, createdAt FROM factor WHERE personId = ? ORDER BY createdAt, id'
+
+/** Only the audit log records who created a token. The `+` selects the index by action, which has far fewer rows. */
+const tokensSql = `SELECT s.id, 'token' AS kind, p.name, s.createdAt FROM audit_event e
+  JOIN session s ON s.id = e.event ->> '$.detail.token' JOIN person p ON p.id = s.personId
+  WHERE e.action IN ('token.created', 'token.rotated') AND +e.actor = ? AND s.expiresAt > ?
+  AND (instr(p.can, 'read') OR p.pushTo NOT NULL) ORDER BY e.seq`
+
+const grantsSql = `SELECT id, 'grant' AS kind, action AS name, createdAt FROM "grant"
+  WHERE createdBy = ? AND expiresAt > ? AND used < uses ORDER BY createdAt, id`
+
+const invitationsSql = `SELECT id, 'invitation' AS kind, '' AS name, createdAt FROM invitation
+  WHERE createdBy = @name AND expiresAt > @at AND usedAt IS NULL
+  UNION ALL SELECT id, 'invitation', name, createdAt FROM edge WHERE createdBy = @name AND expiresAt > @at AND key IS NULL
+  ORDER BY createdAt, id`
+
+/**
+ * Leaves out the devices of the session that asks, and the tokens that can only post: those reveal nothing, and may carry alarms.
+ * @param at the time by which expired ones are left out
+ */
+export function credentialsOf(
+  { rows, directory, at }: { rows: RowReader; directory: Directory; at: number },
+  person: PersonRecord,
+  sessionId: string,
+): Credential[] {
+  const session = directory.sessions.get(sessionId)
+  const devices = directory
+    .devicesOf(person.id)
+    .filter(({ status }) => status !== 'revoked')
+    .filter(({ id }) => session === undefined || (session.deviceId !== id && !wasShownOn(session, id)))
+    .toSorted((a, b) => a.enrolledAt - b.enrolledAt || (a.id < b.id ? -1 : 1))
+    .map(({ id, name, platform, enrolledAt: createdAt }): Credential => {
+      return { id, kind: platform === pagerPlatform ? 'pager' : 'device', name, createdAt }
+    })
+  return [
+    ...rows.all<Credential>(factorsSql, person.id),
+    ...devices,
+    ...(allowed('tokens.revoke', person.role) ? rows.all<Credential>(tokensSql, person.id, at) : []),
+    ...rows.all<Credential>(invitationsSql, { name: person.name, at }),
+    ...rows.all<Credential>(grantsSql, person.id, at),
+  ]
+}
