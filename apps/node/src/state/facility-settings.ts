@@ -15,6 +15,7 @@ export const defaultPolicy = {
   directRetention: false,
   memberChannels: false,
   factorRules: {},
+  staffFactor: false,
   factorGraceDays: 14,
   browserStorage: true,
   pagerText: true,
@@ -32,7 +33,7 @@ export const defaultPolicy = {
 } satisfies Omit<FacilitySettings, 'facility' | 'version'>
 
 /** What a new facility starts with. An update must not apply the differences: they would delete messages or stop scripts. */
-export const initialPolicy = { ...defaultPolicy, directRetention: true }
+export const initialPolicy = { ...defaultPolicy, directRetention: true, staffFactor: true }
 
 export const offlineLeaseMs = (directory: Directory): number =>
   facilitySettings(directory).offlineSignInHours * 3_600_000

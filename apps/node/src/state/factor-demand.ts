@@ -50,3 +50,29 @@ export function factorDue(directory: Directory, person: PersonRecord, isAtEdge =
 
 const until = (directory: Directory, askedAt: number): number =>
   askedAt + facilitySettings(directory).factorGraceDays * dayMs
+
+/** `staffFactor` is on without anybody's choice, so a shorter grace period that was meant for other rules does not apply to it. */
+const minStaffGraceMs = 14 * dayMs
+/** The warning begins this long before the deadline. */
+export const staffWarningMs = 7 * dayMs
+
+/**
+ * From when an owner or security officer without a second factor is refused privileged actions; null: never. The grace period begins
+ * with the setting, or with the last change of the account, which includes its appointment.
+ */
+export function staffFactorDeadline(directory: Directory, person: PersonRecord): number | null {
+  const { role, kind, factors, updatedAt } = person
+  if ((role !== 'owner' && role !== 'security') || kind === 'service' || factors.length > 0) return null
+  const { staffFactor, factorGraceDays } = facilitySettings(directory)
+  if (!staffFactor) return null
+  const since = Math.max(updatedAt, directory.settings.get('factors.staffSince') ?? 0)
+  return since + Math.max(factorGraceDays * dayMs, minStaffGraceMs)
+}
+
+/** Null until the warning begins. */
+export function staffFactorDue(directory: Directory, person: PersonRecord, at: number): FactorDue | null {
+  const until = staffFactorDeadline(directory, person)
+  return until === null || at < until - staffWarningMs
+    ? null
+    : { demand: 'factor', until, isOver: until <= at }
+}

@@ -8,10 +8,11 @@ import {
   beforeDevice,
   beforeFactor,
   beforePasswordChange,
+  inputOf,
   programActions,
   roles,
 } from './policy.ts'
-import { needsProof } from './results.ts'
+import { graveResult, needsProof } from './results.ts'
 
 /** A proof of the person is fresh for so long; signing in is one. */
 export const proofMs = 5 * 60_000
@@ -30,7 +31,14 @@ export function refusalOf(
   action: string,
   caller: Pick<
     Caller,
-    'role' | 'accountRole' | 'can' | 'mustChange' | 'deviceMissing' | 'factorDue' | 'isProven'
+    | 'role'
+    | 'accountRole'
+    | 'can'
+    | 'mustChange'
+    | 'deviceMissing'
+    | 'factorDue'
+    | 'staffFactorDue'
+    | 'isProven'
   > | null,
   input?: unknown,
 ): HoldfastError | null {
@@ -58,8 +66,23 @@ export function refusalOf(
   if (caller.mustChange && !beforePasswordChange.has(action)) return mustChangePassword()
   if (caller.deviceMissing && !beforeDevice.has(action)) return deviceRequired()
   if (caller.factorDue?.isOver && !beforeFactor.has(action)) return factorRequired()
+  if (caller.staffFactorDue?.isOver && needsStaffFactor(action as Action, input)) return factorRequired()
   if (!caller.isProven && needsProof(action as Action, input)) return proofNeeded()
   return null
+}
+
+/** These repair a node that cannot store a new factor, or whose clock has ended the grace period early. */
+const repairs: ReadonlySet<Action> = new Set([
+  'cluster.recover',
+  'backups.remove',
+  'time.confirm',
+  'time.set',
+])
+
+/** The privileged actions, except those without which somebody could be locked out, such as an owner who has no device for a factor. */
+function needsStaffFactor(action: Action, input: unknown): boolean {
+  if (!needsProof(action, input) || graveResult(action) === 'signsin' || repairs.has(action)) return false
+  return action !== 'settings.update' || inputOf(input).staffFactor !== false
 }
 
 const openDespite: Partial<Record<ErrorCode, ReadonlySet<string>>> = {

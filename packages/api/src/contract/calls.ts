@@ -38,6 +38,8 @@ export interface Caller {
   mustChange?: true
   /** A second factor is asked of the person, who has not added it yet. */
   factorDue?: FactorDue
+  /** The same by the setting `staffFactor`, whose deadline is near or over. It restricts only privileged actions. */
+  staffFactorDue?: FactorDue
   /** The person has shown within the last minutes who they are, which what cannot be taken back needs. */
   isProven?: true
   /** Id of the grant by which a script makes this call in the person's name. */

@@ -29,6 +29,8 @@ export const features = {
   sealedFileKeys: '0.6.0',
   /** A password change, or the use of a recovery code, ends the credentials that the previous password could create. */
   passwordChange: '0.6.0',
+  /** The state records since when owners and security officers need a second factor. */
+  staffFactor: '0.6.0',
   /** The state machine makes a forward's quote, and keeps it current. */
   forwards: '0.6.0',
   /** A chat bot becomes a source with its first alarm. */

@@ -45,6 +45,8 @@ export const settingsUpdate = z.object({
   /** Whether members may create channels, and managers archive theirs. */
   memberChannels: z.boolean().optional(),
   factorRules: factorRules.optional(),
+  /** Whether owners and security officers need a second factor for privileged actions. */
+  staffFactor: z.boolean().optional(),
   /** Time to add a factor, from when it is asked of somebody. */
   factorGraceDays: z.int().min(0).max(365).optional(),
   /** Whether browsers may store recent messages, drafts and unsent messages beyond the life of a tab. */

@@ -14,7 +14,7 @@ import { useSession } from '../../../session/use-session.ts'
 
 /** Asks people who look after others for a second factor, and everybody of whom the rules want one. */
 export function FactorBanner() {
-  const { factorDue, role } = useSession()
+  const { factorDue, staffFactorDue, role } = useSession()
   if (factorDue?.isOver) return null
   if (factorDue)
     return (
@@ -22,6 +22,14 @@ export function FactorBanner() {
         {factorDue.demand === 'passkey'
           ? t`Add a passkey by ${{ date: formatDate(factorDue.until) }}. After that, you cannot use your account until you add one.`
           : t`Add a second factor by ${{ date: formatDate(factorDue.until) }}. After that, you cannot use your account until you add one.`}
+      </Notice>
+    )
+  if (staffFactorDue)
+    return (
+      <Notice kind="deadline" actions={<AddLink />}>
+        {staffFactorDue.isOver
+          ? t`Add a second factor. Until you do, you cannot make privileged changes, such as assigning roles or changing settings.`
+          : t`Add a second factor by ${{ date: formatDate(staffFactorDue.until) }}. After that, you cannot make privileged changes until you add one.`}
       </Notice>
     )
   return isStaff(role) ? <Suggestion /> : null

@@ -149,6 +149,11 @@ export function SignInFields({ field }: PolicyFieldsProps) {
 export function FactorFields({ field }: PolicyFieldsProps) {
   return (
     <>
+      <CheckboxField
+        field={field('staffFactor')}
+        label={t`Owners and security officers need a second factor for privileged changes`}
+        description={t`They have at least 14 days to add one. Their messages and alarms are never affected.`}
+      />
       <FactorRulesField
         field={field('factorRules')}
         label={t`Second factor requirement`}

@@ -26,6 +26,7 @@ const sectionOfSetting = {
   sessionIdleDays: 'sign-in',
   offlineSignInHours: 'sign-in',
   factorRules: 'second-factor',
+  staffFactor: 'second-factor',
   factorGraceDays: 'second-factor',
   deviceApproval: 'devices',
   deviceRequired: 'devices',

@@ -169,14 +169,16 @@ async function endSession(session: ApiOptions): Promise<void> {
 /** Who never opens the browser would learn it only when nothing works any more. */
 async function tellFactorDue(api: Api): Promise<void> {
   // The login is good without an answer.
-  const due = (await api.auth.me.query().catch(() => null))?.factorDue
+  const me = await api.auth.me.query().catch(() => null)
+  const due = me?.factorDue ?? me?.staffFactorDue
   if (due === undefined) return
   const [what, how] =
     due.demand === 'passkey'
       ? ['a passkey', 'In the browser: Settings, My account.']
       : ['a second factor', 'Run: holdfast factor add']
   const when = due.isOver ? 'now. You' : `by ${dateTime(due.until)}. After that, you`
-  note(`Add ${what} ${when} cannot use your account without it. ${how}`)
+  const lost = me?.factorDue ? 'use your account' : 'make privileged changes'
+  note(`Add ${what} ${when} cannot ${lost} without it. ${how}`)
 }
 
 /** A session that is good at a site alone does not take the place of one that is good everywhere, and for longer. */

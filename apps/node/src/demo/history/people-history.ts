@@ -200,7 +200,8 @@ export function staffSteps(options: {
   on(1.1, (history) =>
     history.control('settings.update', 'tomasz', {
       version: history.core.directory.settings.version('policy'),
-      policy: { sessionDays: 14, passwordMinLength: 12 },
+      // The demo's staff have only a password, and their accounts are older than the grace period.
+      policy: { sessionDays: 14, passwordMinLength: 12, staffFactor: false },
       facility: null,
     }),
   )

@@ -2,6 +2,7 @@
 
 import { proofMs } from '@holdfast/api/contract/access'
 import { knownNames } from '../../state/ca-change.ts'
+import { staffFactorDeadline, staffWarningMs } from '../../state/factor-demand.ts'
 import { sessionLife, sessionWarningAt } from '../../state/session-life.ts'
 import type { Call, Declarations } from './declaration.ts'
 import type { Topic } from './topics.ts'
@@ -64,7 +65,13 @@ export const chatQueries = {
       if (session === undefined) return []
       const provenAt = session.provenAt ?? session.createdAt
       const { expiresAt } = sessionLife(directory, session)
-      return [sessionWarningAt(directory, session), expiresAt, provenAt + proofMs, caller.factorDue?.until]
+      const person = directory.people.get(caller.personId)
+      const deadline = person && staffFactorDeadline(directory, person)
+      const factorTimes = [
+        caller.factorDue?.until,
+        ...(deadline ? [deadline - staffWarningMs, deadline] : []),
+      ]
+      return [sessionWarningAt(directory, session), expiresAt, provenAt + proofMs, ...factorTimes]
     },
   },
   'setup.state': {

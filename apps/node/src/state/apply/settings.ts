@@ -1,4 +1,5 @@
 import { type Handler, type Handlers, refuse } from '../applying.ts'
+import { coreSupports } from '../feature-gates.ts'
 import type { Setting } from '../settings/table.ts'
 import { storeSetting } from '../store-setting.ts'
 import { demandSettingsScope } from './grant-scope.ts'
@@ -18,6 +19,8 @@ const update: Handler<{ version: number; policy: Setting<'policy'>; facility: st
     refuse('conflict', 'Someone else changed the settings; reload them and try again.')
   const before: Record<string, unknown> = settings.get('policy')
   const after = { ...before, ...p.policy }
+  if (p.policy.staffFactor && !before.staffFactor && coreSupports(applying.directory, 'staffFactor'))
+    storeSetting(applying, 'factors.staffSince', applying.at)
   storeSetting(applying, 'policy', after)
   if (p.facility !== null && settings.has('facility')) storeSetting(applying, 'facility', p.facility)
   const changed = Object.fromEntries(

@@ -106,6 +106,8 @@ export const settingsByKey = {
   /** The update bundle that the core stores for edge nodes and relays. */
   'site-bundle': optional(siteBundleSchema),
 
+  /** When `staffFactor` was last turned on. Absent if the facility began with it. */
+  'factors.staffSince': optional(z.number()),
   'factors.key': optional(sealed),
   'ldap.config': optional(z.object({ config: ldapConfig, sealedPassword: sealed })),
   'ldap.sync': setting(ldapSyncSchema, neverSynced),

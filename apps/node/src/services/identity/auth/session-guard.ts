@@ -9,7 +9,7 @@ import { ReadBarrier } from '../../../log/read-barrier.ts'
 import { addressesOf, Networks } from '../../../platform/networks.ts'
 import type { DeviceRecord, Directory, PersonRecord, SessionRecord } from '../../../state/directory.ts'
 import { offlineLeaseMs } from '../../../state/facility-settings.ts'
-import { factorDue } from '../../../state/factor-demand.ts'
+import { factorDue, staffFactorDue } from '../../../state/factor-demand.ts'
 import { newestToken } from '../../../state/newest-token.ts'
 import { sessionCutoffs, sessionLife } from '../../../state/session-life.ts'
 import type { DpopExpectation, DpopVerifier } from '../../../trust/dpop.ts'
@@ -459,6 +459,8 @@ export class SessionGuard {
     this.demandNetwork(person, remote)
     this.use?.used(session)
     const due = factorDue(this.directory, person, this.remoteCore !== null)
+    // The core decides privileged actions.
+    const staffDue = this.remoteCore ? null : staffFactorDue(this.directory, person, this.clock.now())
     const { can } = person
     const isOffline = this.remoteCore?.offline.has(session.id) === true
     const isProven =
@@ -479,6 +481,7 @@ export class SessionGuard {
       ...(person.mustChange && { mustChange: true as const }),
       ...(lacksDevice(this.directory, session, deviceId) && { deviceMissing: true as const }),
       ...(due && { factorDue: due }),
+      ...(staffDue && { staffFactorDue: staffDue }),
     }
   }
 }

@@ -20,6 +20,7 @@ import type { Clock } from '../../../platform/clock.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import { previewDirectRetention } from './retention-preview.ts'
 
 /** What this node keeps for itself, and how a change takes effect. */
@@ -83,6 +84,8 @@ export class SettingsService implements Part {
         !(roleSchema.safeParse(of).success || this.directory.groups.has(of) || of in this.get().factorRules)
       )
         throw new HoldfastError('not-found', `There is no group with the ID ${of}.`)
+    if (policy.staffFactor && !this.get().staffFactor && !coreSupports(this.directory, 'staffFactor'))
+      throw new HoldfastError('conflict', 'Update every core node before you turn on staffFactor.')
     const given = Object.fromEntries(Object.entries(policy).filter(([, value]) => value !== undefined))
     await this.proposer.propose('settings.update', callerActor(caller), {
       version,
