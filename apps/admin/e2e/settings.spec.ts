@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { freePorts } from '../../node/test/free-ports.ts'
 import { settingsTabs } from '../lib/paths.ts'
-import { addPerson, asOwner, signIn } from './calls.ts'
+import { addPerson, asOwner, mutate, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { owner, startNode } from './node.ts'
 
@@ -158,14 +158,26 @@ test('one’s own sessions are listed and ended, and a new password ends the oth
   expect((await elsewhere.request.get(`${node.url}/trpc/auth.me`)).status()).toBe(401)
 
   await signIn(elsewhere, node, person)
+  await mutate(elsewhere.request, node, 'auth.renewRecoveryCodes', { password: person.password })
+  await expect(page.getByText('You have 10 unused codes.')).toBeVisible()
   await page.getByRole('textbox', { name: 'Current password' }).fill('not this one')
   await page.getByRole('textbox', { name: 'New password', exact: true }).fill('seven herons by the weir')
   await page.getByRole('textbox', { name: 'Confirm password' }).fill('seven herons by the weir')
   await page.getByRole('button', { name: 'Change password' }).click()
   await expect(page.getByText('The current password is incorrect.')).toBeVisible()
   await page.getByRole('textbox', { name: 'Current password' }).fill(person.password)
+  await mutate(context.request, node, 'pagers.add', { name: 'Own phone' })
+  await mutate(elsewhere.request, node, 'pagers.add', { name: 'Unknown phone' })
+  await page.getByRole('button', { name: 'Change password' }).click()
+  await page.getByRole('radiogroup', { name: 'Own phone' }).getByLabel('Keep').check()
+  await expect(page.getByRole('button', { name: 'Change password' })).toBeDisabled()
+  await page.getByRole('radiogroup', { name: 'Unknown phone' }).getByLabel('Revoke').check()
+  await expectAccessible(page)
   await page.getByRole('button', { name: 'Change password' }).click()
   await expect(page.getByText('Password changed')).toBeVisible()
+  await expect(page.getByRole('list', { name: 'Recovery codes' }).getByRole('listitem')).toHaveCount(10)
+  const kept = await (await context.request.get(`${node.url}/trpc/auth.credentials`)).json()
+  expect(kept.result.data).toMatchObject([{ kind: 'pager', name: 'Own phone' }])
   expect((await elsewhere.request.get(`${node.url}/trpc/auth.me`)).status()).toBe(401)
   expect((await context.request.get(`${node.url}/trpc/auth.me`)).status()).toBe(200)
 })

@@ -3,9 +3,10 @@ import { limits } from '@holdfast/api/contract/limits'
 import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Logger } from '../platform/logger.ts'
 import { randomToken } from '../platform/random.ts'
-import { encodeBatch, isSignIn, salted } from '../state/commands.ts'
+import { encodeBatch, isSignIn } from '../state/commands.ts'
 import type { FacilityTime } from './facility-time.ts'
 import type { Commit, Log, Settle } from './log.ts'
+import { salted } from './salted.ts'
 import {
   checkRoom,
   lostWriter,

@@ -3,7 +3,6 @@
  * before a command is proposed. The frequent ones are arrays, to keep the log small and parsing cheap.
  */
 
-import { randomUUID } from 'node:crypto'
 import type { Caller } from '@holdfast/api/contract/calls'
 import type { OperationName, QueuedTarget } from '@holdfast/api/contract/operations'
 import type { ReceiptRow } from './receipt-row.ts'
@@ -128,9 +127,3 @@ export function encodeBatch(
   const e = epoch === undefined ? '' : `"e":${epoch},`
   return `{"o":${JSON.stringify(origin)},"n":${number},${e}"at":${at},"c":[${commands.join(',')}]}`
 }
-
-/**
- * Adds a random value to a batch. The audit log publishes the state chain, which covers the batch's text. Without the value, a reader
- * of two seals could confirm a guess at the messages between them.
- */
-export const salted = (batch: string): string => `${batch.slice(0, -1)},"r":"${randomUUID()}"}`

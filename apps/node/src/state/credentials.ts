@@ -8,6 +8,9 @@ import type { Directory, PersonRecord } from './directory.ts'
 
 const factorsSql = 'SELECT id, kind, name, createdAt FROM factor WHERE personId = ? ORDER BY createdAt, id'
 
+const devicesSql = `SELECT id, iif(platform = ?, 'pager', 'device') AS kind, name, enrolledAt AS createdAt FROM device
+  WHERE personId = ? AND status <> 'revoked' ORDER BY enrolledAt, id`
+
 /** Only the audit log records who created a token. The `+` selects the index by action, which has far fewer rows. */
 const tokensSql = `SELECT s.id, 'token' AS kind, p.name, s.createdAt FROM audit_event e
   JOIN session s ON s.id = e.event ->> '$.detail.token' JOIN person p ON p.id = s.personId
@@ -32,14 +35,9 @@ export function credentialsOf(
   sessionId: string,
 ): Credential[] {
   const session = directory.sessions.get(sessionId)
-  const devices = directory
-    .devicesOf(person.id)
-    .filter(({ status }) => status !== 'revoked')
+  const devices = rows
+    .all<Credential>(devicesSql, pagerPlatform, person.id)
     .filter(({ id }) => session === undefined || (session.deviceId !== id && !wasShownOn(session, id)))
-    .toSorted((a, b) => a.enrolledAt - b.enrolledAt || (a.id < b.id ? -1 : 1))
-    .map(({ id, name, platform, enrolledAt: createdAt }): Credential => {
-      return { id, kind: platform === pagerPlatform ? 'pager' : 'device', name, createdAt }
-    })
   return [
     ...rows.all<Credential>(factorsSql, person.id),
     ...devices,

@@ -11,6 +11,7 @@ import { SchemaForm } from '../../../components/forms/schema-form.tsx'
 import { useSchemaForm } from '../../../components/forms/use-schema-form.ts'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api, trpc } from '../../../lib/api.ts'
+import { failureOf } from '../../../lib/errors.ts'
 import { useSession } from '../../../session/use-session.ts'
 import { RenewedKit, useNewKit } from '../recovery/renew-codes.tsx'
 import { isRepeated, NewPasswordFields, newPassword, noPassword } from '../sign-in/new-password-fields.tsx'
@@ -47,13 +48,13 @@ export function ChangePasswordForm() {
       setCredentials([])
       setAnswers({})
       toasts.success(t`Password changed`, t`Your other sessions have ended.`)
-      // The password is changed whatever becomes of this, and the inbox says that the previous codes are void.
       if (hasPassword && recoveryCodesLeft > 0)
-        await renew({ password }).catch(() =>
-          toasts.warning(
-            t`Your previous recovery codes no longer work`,
-            t`Create new ones under Recovery codes.`,
-          ),
+        await renew({ password }).catch((error: unknown) =>
+          toasts.failure({
+            ...failureOf(error),
+            title: t`Your previous recovery codes no longer work`,
+            text: t`Create new ones under Recovery codes.`,
+          }),
         )
       return empty
     },

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import { expect, test } from 'vitest'
-import { commandTypes, encodeBatch, salted } from '../commands.ts'
+import { commandTypes } from '../commands.ts'
 import { auditFault, TestMachine } from '../machine-fixture.ts'
 import { auditedFaultKey } from './text-hashes.ts'
 
@@ -41,15 +41,4 @@ test('the event of a silence has an alarm key, but not the hash that stands for 
   using machine = new TestMachine().setUp()
   const keys = ['Pump 3', 'text:Yq0c6CmF', null].map((key) => auditedFaultKey(machine.machine.directory, key))
   expect(keys).toEqual(['Pump 3', 'text:', null])
-})
-
-test('the state chain of a salted batch cannot be reproduced from its commands', () => {
-  const batch = encodeBatch('n1', 99, 5000, [JSON.stringify([message, 1, 1, 'pin', '4711', 0, null])])
-  const chains = [1, 2].map(() => {
-    using machine = new TestMachine().setUp().populate()
-    const { chain, outcomes } = machine.machine.apply(salted(batch))
-    expect(outcomes).toEqual([expect.any(Number)])
-    return chain
-  })
-  expect(chains[0]).not.toEqual(chains[1])
 })

@@ -11,6 +11,19 @@ export interface Break {
 }
 
 export const breaks: Break[] = [
+  ...(
+    [
+      ['administration', 'require second factors', [0]],
+      ['alarms', 'people and channels', [2]],
+      ['basics', 'retention of direct conversations', [1]],
+      ['operations', 'settings', [0, 1, 2]],
+    ] as const
+  ).map(([scenario, name, steps]) => ({
+    scenario,
+    case: name,
+    changelog: 'For the previous behaviour, set `directRetention` to `false` first.',
+    now: Object.fromEntries(steps.map((step) => [`${step}.output.0.directRetention`, true])),
+  })),
   {
     scenario: 'basics',
     case: 'backup',
