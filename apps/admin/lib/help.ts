@@ -95,6 +95,8 @@ export const alertHelp: Readonly<Record<string, string>> = {
   'disk-unlock': 'operating/encryption',
   'duty-gap': 'using/duty-plans#gaps',
   'duty-unreachable': dutyHelp,
+  'changes-lost': 'operating/disaster-recovery#lost-changes',
+  'core-changes-lost': 'operating/disaster-recovery#edge-nodes-after-a-restore',
   'entries-left-out': 'operating/disaster-recovery#undelivered-messages',
   'foreign-names': 'operating/names#what-the-ca-may-sign',
   'former-keys': 'operating/cluster#remove-a-node',

@@ -5,6 +5,7 @@ import { pages } from './pages.ts'
 const otherTexts = new Set([
   // The appliance's console
   ...['Check and recover', 'Check this machine', 'Show recent logs', 'Factory reset', 'Date and time'],
+  'Rejoin or restore',
   // Names that are the same in every language
   ...['Holdfast alarms', 'Holdfast alerts', 'DUID', 'JSON stream', 'Proxmox'],
   // Other products

@@ -108,6 +108,14 @@ export const systemActions: Record<string, ActionWords> = {
     title: t`Clone converted to a separate node`,
     meaning: t`The clone has a new ID and new keys. All users had to sign in again.`,
   },
+  'state.change-reapplied': {
+    title: t`Lost change applied again`,
+    meaning: t`A rollback, recovery or restore had undone this withdrawal of access. A node still knew of it, and applied it again. The details show the original event.`,
+  },
+  'state.change-lost': {
+    title: t`Change lost`,
+    meaning: t`A rollback, recovery or restore has undone this change. The details show the original event. Repeat the change if you still need it.`,
+  },
   'state.went-back': {
     title: t`Node rolled back`,
     meaning: t`Clients had messages that this node does not have, because a data folder, snapshot or backup was restored. The details list the channels and the lost entries.`,

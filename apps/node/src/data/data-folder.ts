@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { hostOf } from '@holdfast/api/contract/domain'
 import {
@@ -34,12 +34,14 @@ import { type Interconnect, loadOrRenewInterconnect } from '../trust/interconnec
 import { permits, permittedNames } from '../trust/name-constraints.ts'
 import { upgradeState } from '../upgrade/upgrade.ts'
 import { coreAddress } from './core-address.ts'
+import { displaceNewerAudit } from './displaced-audit.ts'
 import { type Installation, installIncoming } from './install-incoming.ts'
 import { installRestored } from './install-restored.ts'
 import { keptTime, timeAtStart } from './kept-time.ts'
 import { MembershipFile } from './membership.ts'
 import { NodeValues } from './node-values.ts'
 import { domainNames, ownNames, ownPublicNames, safeHostname, withRelays } from './own-names.ts'
+import { previousFolder, setNodeAside } from './previous-node.ts'
 
 export interface NodeIdentity {
   nodeId: string
@@ -125,6 +127,7 @@ export async function openDataFolder(options: DataFolderOptions): Promise<DataFo
 
 async function openLocked(path: string, lock: FolderLock, options: DataFolderOptions): Promise<DataFolder> {
   const { clock } = options
+  await setNodeAside(path)
   await installRestored(path)
   const clusterFile = join(path, 'cluster.db')
   const installation = await installIncoming(path)
@@ -166,6 +169,9 @@ async function openLocked(path: string, lock: FolderLock, options: DataFolderOpt
     })
     const follows =
       new MembershipFile(nodeDb).read() !== null || coreAddress(new NodeValues(nodeDb, clock)) !== null
+    // A member's database may end before its audit files after a power cut, until the Raft log is replayed.
+    if (!follows) await displaceNewerAudit(path, clockAtStart)
+    if (held.isSetUp) rmSync(previousFolder(path), { recursive: true, force: true })
     if (trust.authority.key === null && !follows)
       throw new TrustFileError(
         'malformed',

@@ -3,22 +3,21 @@
  *
  * `DATA/incoming/ready.json` decides: while it is there the snapshot is to be installed, and a start that was cut off is
  * done again from the top; nothing opens the database before all of it is done.
- * 1 the snapshot is compared with its hash once more, and what it lacks of the old database is written down · 2 the old write-ahead log goes, durably, for it must never meet the
- * new database · 3 the snapshot takes the place of the old database · 4 the search index, which is of the old one, goes ·
- * 5 audit files that the new database does not continue are put aside · 6 `ready.json` goes.
+ * 1 the snapshot is compared with its hash once more, and what it lacks of the old database is written down · 2 audit files that the
+ * snapshot does not continue are put aside · 3 the old write-ahead log goes, durably, for it must never meet the new database ·
+ * 4 the snapshot takes the place of the old database · 5 the search index, which is of the old one, goes · 6 `ready.json` goes.
  */
 import { createHash } from 'node:crypto'
 import { createReadStream, existsSync } from 'node:fs'
-import { open, readFile, stat } from 'node:fs/promises'
+import { readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
-import { openDatabase } from '@holdfast/db'
 import { type FileSteps, fileSteps } from '../peer/file-steps.ts'
 import { outgoingFolder } from '../peer/snapshot-maker.ts'
 import { incomingPaths, type ReadySnapshot, readySchema } from '../peer/snapshot-receiver.ts'
 import type { Logger } from '../platform/logger.ts'
-import { AuditDamageError } from './audit-files/errors.ts'
-import { SegmentTail } from './audit-files/segment-tail.ts'
+import { auditFit, displaceAudit, isSameFacility } from './displaced-audit.ts'
 import { keepLeftMessages } from './left-messages.ts'
+import { previousFolder, returnAttachments } from './previous-node.ts'
 
 export interface Installation {
   installed: boolean
@@ -51,25 +50,25 @@ export async function installIncoming(
     await discard(dataFolder, steps)
     return nothing
   }
+  let auditReplaced: string | null = null
   if (existsSync(paths.database)) {
     if (!(await isWhole(paths.database, ready))) {
       await discard(dataFolder, steps)
       return { ...nothing, problem: 'The received snapshot was modified on disk and has been deleted.' }
     }
-    await keepLeftMessages(dataFolder, { before: database, after: paths.database }, steps)
+    auditReplaced = await keepLost(dataFolder, { after: paths.database, at: ready.receivedAt }, steps)
     await removeCompanions(database, dataFolder, steps)
     await steps.rename(paths.database, database)
     await steps.syncFolder(dataFolder)
     await steps.syncFolder(paths.folder)
   } else if (existsSync(database) && (await isWhole(database, ready))) {
-    // An earlier start got this far; files that step 5 may have left are removed.
+    // An earlier start got this far; files that reading it may have left are removed.
     await removeCompanions(database, dataFolder, steps)
   } else {
     await discard(dataFolder, steps)
     return { ...nothing, problem: 'The received snapshot is missing; the database was not changed.' }
   }
   for (const suffix of ['', ...companions]) await steps.remove(join(dataFolder, `search.db${suffix}`))
-  const auditReplaced = await alignAudit(dataFolder, ready, steps)
   await discard(dataFolder, steps)
   return { installed: true, snapshot: ready, auditReplaced, problem: null }
 }
@@ -115,44 +114,22 @@ async function isWhole(file: string, ready: ReadySnapshot): Promise<boolean> {
 }
 
 /**
- * Audit files that end with an event of the new database stay and are continued from its rows. Others, which have events
- * that it lacks or other ones in their place, are put aside as evidence and written again.
+ * Writes down what the database `after` lacks of this node's state, or of the state that it had before it was set up again. Audit files
+ * that `after` continues stay. So do damaged ones, for which the audit log raises an alert.
+ * @returns the folder to which the audit files were moved
  */
-async function alignAudit(
+async function keepLost(
   dataFolder: string,
-  ready: ReadySnapshot,
+  { after, at }: { after: string; at: number },
   steps: FileSteps,
 ): Promise<string | null> {
-  const folder = join(dataFolder, 'audit')
-  if (!existsSync(folder) || (await continues(folder, join(dataFolder, 'cluster.db')))) return null
-  const stamp = new Date(ready.receivedAt).toISOString().replaceAll(/[-:]|\.\d+/g, '')
-  let replaced = join(dataFolder, `audit-replaced-${stamp}`)
-  for (let n = 2; existsSync(replaced); n++) replaced = join(dataFolder, `audit-replaced-${stamp}-${n}`)
-  await steps.rename(folder, replaced)
-  await steps.syncFolder(dataFolder)
-  return replaced
-}
-
-async function continues(folder: string, database: string): Promise<boolean> {
-  const tail = new SegmentTail({ folder, segmentBytes: 0, facility: () => '', openFile: open })
-  try {
-    await tail.recover()
-  } catch (error) {
-    // A person has to look at damaged files, so they stay; the audit log raises the alert.
-    if (error instanceof AuditDamageError) return true
-    throw error
-  } finally {
-    await tail.close()
-  }
-  const { seq, hash } = tail.position
-  if (seq === 0) return true
-  const db = openDatabase(database, { role: 'reader' })
-  try {
-    const row = db.prepare('SELECT hash FROM audit_event WHERE seq = ?').get(seq) as
-      | { hash: Buffer }
-      | undefined
-    return row?.hash.equals(hash) === true
-  } finally {
-    db.close()
-  }
+  const previous = previousFolder(dataFolder)
+  const isReturning = await isSameFacility(join(previous, 'audit'), after)
+  const folder = isReturning ? previous : dataFolder
+  const [audit, databases] = [join(folder, 'audit'), { before: join(folder, 'cluster.db'), after }]
+  if (isReturning) await returnAttachments(dataFolder, steps)
+  await keepLeftMessages(dataFolder, databases, steps)
+  const fit = await auditFit(audit, after)
+  if (fit === 'continued' || (fit === 'damaged' && !isReturning)) return null
+  return await displaceAudit(dataFolder, { audit, databases, at }, steps)
 }

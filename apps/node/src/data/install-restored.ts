@@ -2,7 +2,7 @@
  * Puts a restored node in the place of what a data folder held: nothing, or a node that nobody has set up. No database is open.
  *
  * 1 `DATA/restored` is whole, and decides: from here on the restore is finished by every start, and needs neither the backup nor
- * its key · 2 what was there goes · 3 `restored` becomes `restored-moving`, durably: what is in the folder now is no longer
+ * its key · 2 what was there goes, except audit files that are newer than the backup · 3 `restored` becomes `restored-moving`, durably: what is in the folder now is no longer
  * the old node's · 4 the files move to their places · 5 `restored-moving` goes.
  */
 import { existsSync, readFileSync } from 'node:fs'
@@ -10,6 +10,8 @@ import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
 import { type FileSteps, fileSteps } from '../peer/file-steps.ts'
+import { auditFit, displaceAudit, isSameFacility } from './displaced-audit.ts'
+import { nodeFiles, previousFolder } from './previous-node.ts'
 
 /** Where a restored node waits for its place. */
 export const restoredFolder = (dataDir: string): string => join(dataDir, 'restored')
@@ -18,25 +20,6 @@ const movingFolder = (dataDir: string): string => join(dataDir, 'restored-moving
 /** An upload that waits to be restored, and the work on it. */
 export const restoreFolder = (dataDir: string): string => join(dataDir, 'restore')
 
-const databases = ['cluster.db', 'node.db', 'search.db']
-/** All that makes a folder a node; settings, updates, backups, logs and charts of the machine stay. */
-const ofNode = [
-  ...databases.flatMap((name) => ['', '-wal', '-shm', '-journal'].map((suffix) => `${name}${suffix}`)),
-  ...[
-    'secrets',
-    'audit',
-    'etcd',
-    'incoming',
-    'outgoing',
-    'setup-code',
-    'ballast',
-    'restore',
-    'files',
-    'uploads',
-    'file-log',
-    'left-messages.json',
-  ],
-]
 /** The restored node's own lock, which nobody holds. */
 const lockFiles = new Set(['holdfast.lock', 'holdfast.pid'])
 
@@ -45,7 +28,9 @@ export async function installRestored(dataDir: string, steps: FileSteps = fileSt
   const restored = restoredFolder(dataDir)
   const moving = movingFolder(dataDir)
   if (existsSync(restored)) {
-    for (const name of ofNode) await steps.remove(join(dataDir, name))
+    for (const folder of [dataDir, previousFolder(dataDir)])
+      await keepNewerAudit(dataDir, { folder, after: join(restored, 'cluster.db') }, steps)
+    for (const name of nodeFiles) await steps.remove(join(dataDir, name))
     await steps.syncFolder(dataDir)
     await steps.rename(restored, moving)
     await steps.syncFolder(dataDir)
@@ -56,6 +41,18 @@ export async function installRestored(dataDir: string, steps: FileSteps = fileSt
   await steps.syncFolder(dataDir)
   await steps.remove(moving)
   await steps.syncFolder(dataDir)
+}
+
+/** Displaces the audit files in `folder` if they have events of the same facility that the database `after` lacks. */
+async function keepNewerAudit(
+  dataDir: string,
+  { folder, after }: { folder: string; after: string },
+  steps: FileSteps,
+): Promise<void> {
+  const audit = join(folder, 'audit')
+  if (!(await isSameFacility(audit, after)) || (await auditFit(audit, after)) === 'continued') return
+  const databases = { before: join(folder, 'cluster.db'), after }
+  await displaceAudit(dataDir, { audit, databases, at: Date.now() }, steps)
 }
 
 const noteSchema = z.object({ upTo: z.int(), at: z.int(), missingFiles: z.int().default(0) })

@@ -1,4 +1,5 @@
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import type { NodeText } from '@holdfast/api/contract/node-text'
 import { msg } from '@holdfast/api/contract/node-text'
 import type { FacilityTime } from '../log/facility-time.ts'
 import { LinkPeers } from '../log/link-peers.ts'
@@ -35,6 +36,7 @@ import { failureOf, QueuedWrites, type WriteQuota } from './outbox/queued-writes
 import { Receipts } from './outbox/receipts.ts'
 import { unreturnedText } from './outbox/undelivered-file.ts'
 import { WriteRouter } from './outbox/write-router.ts'
+import { undoneWithdrawalsText } from './replica/undone-withdrawals.ts'
 import { DelegatedCredentials } from './sessions/delegated-credentials.ts'
 import { OfflineSessions } from './sessions/offline-sessions.ts'
 
@@ -57,6 +59,8 @@ export interface EdgeLogOptions
   logger: Logger
   /** The link to the core was cut, or is back. */
   onLine: () => void
+  /** The core has lost changes to accounts or devices that this node had. */
+  onUndone?: (text: NodeText) => void
   /** Something could not be stored. */
   onFailure: (code: 'disk-full' | 'internal', message: string) => void
 }
@@ -345,11 +349,15 @@ export class EdgeLog implements Log {
   }
 
   async #take(frames: StateFrame[]): Promise<Effect[]> {
-    const { index, effects, requeued, unreturned, hasStale } = await this.#store.ask('store', frames)
+    const { index, effects, requeued, unreturned, withdrawn, hasStale } = await this.#store.ask(
+      'store',
+      frames,
+    )
     this.index = index
     if (effects.some(changesAccess)) this.#credentials.accessChanged()
     this.#waiting.found(requeued)
     if (unreturned > 0) this.#o.logger.error(unreturnedText(unreturned))
+    if (withdrawn.length > 0) this.#o.onUndone?.(undoneWithdrawalsText(withdrawn))
     if (hasStale) this.#line.cut()
     return effects
   }

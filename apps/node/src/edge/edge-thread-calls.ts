@@ -5,6 +5,7 @@ import type { ReceiptRow } from '../state/receipt-row.ts'
 import type { ReplicaPosition, SessionProof, StateFrame } from './link/protocol.ts'
 import type { Batch, Kept, NewEntry, QueuedCount, QueuedWrite, Signed, Skipped } from './outbox/outbox.ts'
 import type { Followed } from './replica/replica.ts'
+import type { UndoneWithdrawal } from './replica/undone-withdrawals.ts'
 import type { SessionCalls } from './sessions/session-store.ts'
 
 export interface FollowData {
@@ -32,7 +33,10 @@ export type EdgeThreadCalls = SessionCalls & {
   /** When the core had the state that is here. */
   at: { question: null; answer: number }
   /** `requeued` counts the entries that wait again, because the core has lost them; `unreturned` counts those kept in a file. */
-  store: { question: StateFrame[]; answer: Followed & { requeued: QueuedCount[]; unreturned: number } }
+  store: {
+    question: StateFrame[]
+    answer: Followed & { requeued: QueuedCount[]; unreturned: number; withdrawn: UndoneWithdrawal[] }
+  }
   keep: {
     question: {
       entries: (Omit<NewEntry, 'writer'> & { sessionId: string | undefined; splitFrom?: unknown })[]

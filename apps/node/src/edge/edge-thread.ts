@@ -19,6 +19,7 @@ import { asShown, undoneBy, writerOf } from './outbox/write-context.ts'
 import { deriveFileUses } from './replica/file-uses.ts'
 import { ProvisionalChannels } from './replica/provisional-channels.ts'
 import { Replica } from './replica/replica.ts'
+import { undoneWithdrawals } from './replica/undone-withdrawals.ts'
 import { sessionStore } from './sessions/session-store.ts'
 
 /** Messages that go back to their senders after a restore, the newest: nobody posts more again one by one. */
@@ -52,11 +53,12 @@ function store(frames: StateFrame[]): EdgeThreadCalls['store']['answer'] {
     .map(({ personNo, channelNo }): QueuedCount => [personNo, channelNo, 1])
   const unreturned = [...lost.slice(0, -mostUndone), ...outbox.ofPeople(state.peopleGoneWith(frames))]
   keepUnreturned(dirname(outboxFile), state, unreturned)
+  const withdrawn = undoneWithdrawals(state, frames)
   const followed = state.store(frames.map(withoutSignedOut))
   const ended = provisional.reconcile(frames)
   followed.effects.push(...ended.effects)
   hasGap = false
-  return { ...followed, requeued: requeued.concat(ended.requeued), unreturned: unreturned.length }
+  return { ...followed, requeued: requeued.concat(ended.requeued), unreturned: unreturned.length, withdrawn }
 }
 
 /** Home sends a session until it has heard of its end. */

@@ -114,3 +114,6 @@ function isPackage(release: string): boolean {
     return false
   }
 }
+
+/** The console's request that the node starts as a new one, and keeps its previous state. */
+export const renewalRequest = (dataDir: string): string => join(dataDir, 'set-up-again')

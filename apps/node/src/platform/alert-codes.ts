@@ -198,6 +198,18 @@ export const alertCodes = [
     action: 'Stop one, remove the edge node, and join the other again.',
   },
   {
+    codes: ['changes-lost'],
+    cause: 'A rollback, recovery or restore has undone administrative changes.',
+    action:
+      '[Repeat those that were not applied again](../operating/disaster-recovery.md#lost-changes). Clears after 7 days.',
+  },
+  {
+    codes: ['core-changes-lost'],
+    cause: 'An edge node knew of changes to accounts or devices that the core has lost.',
+    action:
+      '[Check and repeat them](../operating/disaster-recovery.md#edge-nodes-after-a-restore). Clears after 7 days.',
+  },
+  {
     codes: ['entries-left-out', 'set-aside', 'unreturned'],
     cause: 'The cluster continued without some messages.',
     action:

@@ -18,6 +18,7 @@ import { SilenceList } from '../services/alarms/runtime/routing/silence-list.ts'
 import { TimelineQueries } from '../services/alarms/timeline/timeline-queries.ts'
 import { AuditLog } from '../services/audit/audit-log.ts'
 import { AuditForwarding } from '../services/audit/forwarding/audit-forwarding.ts'
+import { PowerAudit } from '../services/cluster/nodes/power-audit.ts'
 import { NodeRestart } from '../services/cluster/nodes/restart.ts'
 import { Timekeeper } from '../services/cluster/time/timekeeper.ts'
 import { ConnectionRecorder } from '../services/devices/registry/connection-recorder.ts'
@@ -51,6 +52,7 @@ import { AlertsService } from '../services/operations/alerts/alerts.ts'
 import { CertificateExpiry } from '../services/operations/alerts/certificate-expiry.ts'
 import { Downtime } from '../services/operations/alerts/downtime.ts'
 import { type Backups, backupsPart } from '../services/operations/backup/backups.ts'
+import { LostChanges } from '../services/operations/lost-changes/lost-changes.ts'
 import { machinePart } from '../services/operations/machine/machine-part.ts'
 import { nodeConfigPart } from '../services/operations/node-config/node-config.ts'
 import { diagnosticsParts } from '../services/operations/node-logs/node-logs.ts'
@@ -84,9 +86,11 @@ export function coreParts(
 ): (Part | false)[] {
   const { core } = shared
   const nodeConfig = nodeConfigPart(shared, intake)
+  const powerAudit = new PowerAudit(core)
   return [
     new Timekeeper(core),
-    machinePart(shared),
+    machinePart({ ...shared, powerAudit }),
+    powerAudit,
     indexPart(core),
     new AuditLog(shared),
     new AuditForwarding(shared),
@@ -110,7 +114,7 @@ export function coreParts(
     repairsPart(shared),
     new GrantsService(shared),
     new NoticesService(core),
-    new NodeRestart(shared, options),
+    new NodeRestart({ ...shared, powerAudit }, options),
     nodeSecurityPart(shared, () => nodeNetwork(shared), shared.proposer),
     new SecurityService(shared),
     new CertificateExpiry(shared),
@@ -150,6 +154,7 @@ export function coreParts(
     ...diagnosticsParts({ ...shared, nodeConfig }),
     new SiteReports(shared),
     undeliveredAlertPart(shared),
+    new LostChanges(core),
     new Retention(shared),
     backupsPart(backups),
   ]

@@ -1,6 +1,7 @@
 import { clientAddresses } from '../cluster/membership/client-addresses.ts'
 import { makeAuthority } from '../data/authority.ts'
 import type { CoreAddress } from '../data/core-address.ts'
+import { keptFor } from '../data/incidents.ts'
 import { edgeStanding, gatewayStanding } from '../data/standing.ts'
 import { edgeCourier } from '../edge/courier/edge-courier.ts'
 import { EdgeLog } from '../edge/edge-log.ts'
@@ -30,6 +31,7 @@ import { AlarmPolicyService } from '../services/alarms/runtime/policy/alarm-poli
 import { SilenceList } from '../services/alarms/runtime/routing/silence-list.ts'
 import { TimelineQueries } from '../services/alarms/timeline/timeline-queries.ts'
 import { edgeCallsPart } from '../services/cluster/nodes/edge-calls.ts'
+import { edgePowerAudit } from '../services/cluster/nodes/power-audit.ts'
 import { NodeRestart } from '../services/cluster/nodes/restart.ts'
 import { edgeClock } from '../services/cluster/time/edge-clock.ts'
 import { devicesPart } from '../services/devices/registry/devices.ts'
@@ -98,6 +100,8 @@ export async function edge(
     },
     admitLookup: (remote) => quota.admitLookup(remote),
     onFailure: host.batchFailed,
+    onUndone: (message) =>
+      core.incidents.report({ level: 'alert', code: 'core-changes-lost', message, keepMs: keptFor.week }),
     urls,
     attachments: () => site?.queue ?? null,
     onLine: () => {
@@ -166,7 +170,7 @@ export async function edge(
     profilesPart(shared),
     shared.liveQueries,
     shared.receipts,
-    new NodeRestart(shared, service),
+    new NodeRestart({ ...shared, powerAudit: edgePowerAudit(core) }, service),
     nodeSecurityPart(shared, () => nodeNetwork(shared, urls())),
     accessPart(shared),
     localPart(core, edgeCourier({ dataDir: folder.path, edgeId, log })),

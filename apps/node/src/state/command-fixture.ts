@@ -326,6 +326,30 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
     }),
     by: line,
   }),
+  'state.lostChange': fc.record({
+    node: line,
+    change: fc.record({
+      id: hash,
+      action: line,
+      target: fc.oneof(personId, groupId, channelId, deviceId),
+      at: fc.integer({ min: 1000, max: 1030 }),
+      by: name,
+      detail: fc.constant({}),
+      withdrawals: fc.array(
+        fc.record({
+          kind: fc.constantFrom(
+            ...['suspension', 'erasure', 'password', 'recoveryCodes', 'factors', 'sessions', 'device'],
+            ...['group', 'groupMember', 'channelMember', 'channelGroup', 'channelRole', 'role'],
+          ),
+          person: personId,
+          group: groupId,
+          role: fc.constant('member'),
+          hash: fc.option(hash),
+        }),
+        { maxLength: 3 },
+      ),
+    }),
+  }),
   'state.wentBack': fc.record({
     lost: fc.dictionary(channelId, fc.tuple(fc.nat(), fc.nat()), { maxKeys: 2 }),
     again: fc.option(hash),

@@ -26,6 +26,7 @@ import { identityHandlers } from './apply/identities.ts'
 import { importHandlers } from './apply/imports.ts'
 import { ldapHandlers } from './apply/ldap.ts'
 import { ldapSyncHandlers } from './apply/ldap-sync.ts'
+import { lostChangeHandlers } from './apply/lost-changes.ts'
 import { messageHandlers } from './apply/messages.ts'
 import { noticeHandlers } from './apply/notices.ts'
 import { oidcHandlers } from './apply/oidc.ts'
@@ -103,6 +104,7 @@ const table = {
   ...siteUpdateHandlers,
   ...timeHandlers,
   ...wentBackHandlers,
+  ...lostChangeHandlers,
 }
 export type ControlName = keyof typeof table
 /** The payload of each control command, for those who propose them. */

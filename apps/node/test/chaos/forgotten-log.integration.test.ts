@@ -152,6 +152,8 @@ test('a loss that only an absent member can prove is found when it returns: what
   tags: 'full',
   timeout: minutes(4),
 }, async () => {
+  const leaver = await cluster.first.newPerson()
+  await cluster.settled()
   const [leader, follower, behind] = await roles()
   const { keep, lose } = losses['was set back to an earlier state']
   await behind.kill('SIGKILL')
@@ -163,6 +165,7 @@ test('a loss that only an absent member can prove is found when it returns: what
   before.terminate()
   // Each is an entry of its own: more than the two have written when the leader is back.
   for (let i = 0; i < 100; i += 1) await say(leader, 1)
+  await cluster.api(leader).people.suspend.mutate({ id: leaver.id })
   await remembers(leader, leader)
   await remembers(leader, follower)
   const leftOut = acknowledged.splice(shared)
@@ -179,6 +182,12 @@ test('a loss that only an absent member can prove is found when it returns: what
     await eventually('the alert is everywhere', async () => {
       const { alerts } = await cluster.api(node).overview.status.query()
       return alerts.some(({ code, message }) => code === 'entries-left-out' && message.includes('#ops'))
+    })
+  for (const node of cluster.nodes)
+    await eventually('the suspension is applied again', async () => {
+      const { alerts } = await cluster.api(node).overview.status.query()
+      const alert = alerts.find(({ code }) => code === 'changes-lost')
+      return alert?.message.includes('applied again: person.suspended')
     })
   // Their sender gets them back.
   const { messages } = cluster.first.owner.api

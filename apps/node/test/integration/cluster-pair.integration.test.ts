@@ -305,7 +305,7 @@ test('an offline member is reported, jobs are listed without a quorum or a link,
   expect(names(await api.nodeJobs.list.query({}))).toContain('raft-membership')
   await eventually('the warning', async () => (await planOf(api, 'node1')).warning?.includes('audit log'))
   await api.nodes.restart.mutate({ force: true })
-  await eventually('the warning is logged', async () => first.log.includes('without an audit event'))
+  await eventually('the warning is logged', async () => first.log.includes('waits for a quorum'))
 
   await first.kill('SIGKILL')
   const alone = await eventually('pier answers alone', () =>

@@ -35,6 +35,8 @@ export const features = {
   forwards: '0.6.0',
   /** A chat bot becomes a source with its first alarm. */
   rungSources: '0.6.0',
+  /** Lost changes are recorded and their withdrawals applied again; a restart's audit event can have `requestedAt`. */
+  lostChanges: '0.6.0',
   /** Imports and update bundles are uploaded with tus. */
   tusUploads: '0.6.0',
   /** An unread thread has `since`, can be read in part, and follows a mention or a last file that is removed. */

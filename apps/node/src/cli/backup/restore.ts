@@ -30,6 +30,7 @@ interface RestoreFlags extends RemoteFlags {
   data: string
   node?: string
   drill?: boolean
+  previous?: string
   allowUnsigned?: boolean
 }
 
@@ -62,6 +63,10 @@ export function restoreCommand(): Command {
       '--node <name>',
       'node name; default: the name of the node that created the backup',
       matching(nameSchema),
+    )
+    .option(
+      '--previous <dir>',
+      'data folder of the lost node; its suspensions and revocations are applied again',
     )
     .option(
       '--drill',
@@ -161,6 +166,7 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
       file,
       key,
       dataDir: flags.data,
+      previous: flags.previous,
       isDrill: flags.drill ?? false,
       allowUnsigned: flags.allowUnsigned ?? false,
       say: sayer(flags),
@@ -173,7 +179,9 @@ async function restore(file: string, flags: RestoreFlags): Promise<void> {
   await tell(restored)
   for (const problem of problems) print(problem)
   print(
-    'Everyone must sign in again. Repeat any revocations, suspensions and other changes made after the backup.',
+    flags.previous === undefined
+      ? 'Everyone must sign in again. Repeat any revocations, suspensions and other changes made after the backup.'
+      : 'Everyone must sign in again. At its start, the node applies later suspensions and revocations again, and lists the other lost changes in an alert.',
   )
   print(
     flags.drill

@@ -1,10 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { keyUses } from '../boot/key-uses.ts'
-import { appliancePaths } from '../paths.ts'
+import { appliancePaths, renewalRequest } from '../paths.ts'
 import { ConsoleScreen } from './console-screen.ts'
 
 let root: string
@@ -62,7 +62,7 @@ test('the log of all units of the machine is shown, and does not drive the termi
   expect(text).toContain('one\r\nSET-UP-REFUSED \\x1b[2Jtwo')
 })
 
-test.each(['2', '3', '4'])(
+test.each(['2', '3', '4', '5'])(
   'an encrypted machine refuses recovery choice %s without its key',
   async (choice) => {
     mkdirSync(paths().encryptedData, { recursive: true })
@@ -75,6 +75,19 @@ test.each(['2', '3', '4'])(
     expect(ran).toEqual([])
   },
 )
+
+test('a node restarts to rejoin only after the word is typed', async () => {
+  mkdirSync(paths().node, { recursive: true })
+  const menu = [
+    [/Type a number/, '3'],
+    [/Recover:/, '5'],
+  ] as const
+  expect((await typing([...menu, [/Type REJOIN/, 'yes']])).ran).toEqual([])
+  expect(existsSync(renewalRequest(paths().node))).toBe(false)
+  const { ran } = await typing([...menu, [/Type REJOIN/, 'REJOIN'], goesOn])
+  expect(ran).toEqual([['systemctl', '--no-block', 'restart', 'holdfast.service']])
+  expect(existsSync(renewalRequest(paths().node))).toBe(true)
+})
 
 test('an encrypted machine shows its log before set-up, when nobody has its key', async () => {
   for (const folder of [paths().encryptedData, paths().node]) mkdirSync(folder, { recursive: true })

@@ -18,6 +18,7 @@ import type { Dialogue } from './dialogue.ts'
 import { hasDiskKey } from './disk-key.ts'
 import { goOnAlone } from './lost-majority.ts'
 import { factsReader, type ReadFacts } from './machine-facts.ts'
+import { setUpAgain } from './rejoin.ts'
 
 const refreshMs = 3_000
 const clear = '\x1b[2J\x1b[H'
@@ -180,15 +181,16 @@ export class ConsoleScreen {
 
   async #recover(): Promise<void> {
     const choice = await this.#ask(
-      'Recover: [1] Check this machine        [2] Show recent logs\r\n         [3] An owner cannot sign in   [4] Loss of quorum   Enter: back',
+      'Recover: [1] Check this machine        [2] Show recent logs\r\n         [3] An owner cannot sign in   [4] Loss of quorum\r\n         [5] Rejoin or restore         Enter: back',
     )
     if (choice === '1') await this.#check()
     this.#isRecovering = true
-    if (!['2', '3', '4'].includes(choice) || !(await hasDiskKey(this.#paths, this.#run, this.#dialogue)))
+    if (!['2', '3', '4', '5'].includes(choice) || !(await hasDiskKey(this.#paths, this.#run, this.#dialogue)))
       return
     this.#output.write(clear)
     if (choice === '3') await this.#ownerCode()
     if (choice === '4') await goOnAlone({ node: this.#node, dataDir: this.#paths.node }, this.#dialogue)
+    if (choice === '5') await setUpAgain({ dataDir: this.#paths.node, run: this.#run }, this.#dialogue)
     if (choice === '2') {
       const log = await this.#run('journalctl', [
         '-u',

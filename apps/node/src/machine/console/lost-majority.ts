@@ -31,5 +31,7 @@ export async function goOnAlone(
   )
   if (typed !== facility) return
   await call({ confirm: typed, index })
-  await tell('The node is restarting as the only member. Join the other machines again.')
+  await tell(
+    'The node is restarting as the only member. On each other machine, choose\nCheck and recover, then Rejoin or restore.',
+  )
 }

@@ -9,10 +9,11 @@
  * alone until step 3, and then restarts and does step 4 itself.
  */
 import { existsSync, statSync } from 'node:fs'
-import { mkdir, readdir, rename, rm } from 'node:fs/promises'
+import { cp, mkdir, readdir, rename, rm } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
 import { acquireLock, LockedError, openDatabase } from '@holdfast/db'
 import { restoringFolder } from '../../data/data-folder.ts'
+import { displaceAudit, isSameFacility } from '../../data/displaced-audit.ts'
 import { installRestored, restoredFolder, restoreFolder } from '../../data/install-restored.ts'
 import { ensureDir, syncFolder } from '../../platform/files.ts'
 import { RestoreRefusedError } from '../../services/operations/backup/errors.ts'
@@ -30,6 +31,8 @@ export interface RestoreOptions {
   /** The person trusts the backup although it is not signed. */
   allowUnsigned?: boolean
   isDrill?: boolean
+  /** The lost node's data folder, which is left as it is. Withdrawals of access in its newer audit events are applied again. */
+  previous?: string | undefined
   say?: (step: string) => void
 }
 
@@ -42,6 +45,10 @@ export interface RestoredNode extends PreparedNode {
 export async function restoreBackup(options: RestoreOptions): Promise<RestoredNode> {
   const folder = resolve(options.dataDir)
   const staging = restoringFolder(folder)
+  if (options.previous !== undefined && !existsSync(join(options.previous, 'audit')))
+    throw new RestoreRefusedError(
+      `${options.previous} is not a node's data folder: it has no folder "audit".`,
+    )
   await ensureDir(folder)
   if (hasEmptyNode(folder)) return await replaceEmptyNode(folder, options)
   // An earlier restore that was cut off in its last step is a node already.
@@ -51,10 +58,11 @@ export async function restoreBackup(options: RestoreOptions): Promise<RestoredNo
   if (names.length > 0 && !cutOff) {
     // A node that runs there is reported first: that is the more urgent news.
     if (existsSync(join(folder, 'cluster.db'))) acquireLock(folder).release()
-    const what = names.includes('cluster.db')
-      ? 'already contains a node'
-      : `is not empty (${names.slice(0, 3).join(', ')})`
-    throw new RestoreRefusedError(`${folder} ${what}: restore into an empty folder.`)
+    throw new RestoreRefusedError(
+      names.includes('cluster.db') || names.includes('audit')
+        ? `${folder} already contains a node: move it aside, and restore into an empty folder. Name the moved folder with --previous, so that its suspensions and revocations are applied again.`
+        : `${folder} is not empty (${names.slice(0, 3).join(', ')}): restore into an empty folder.`,
+    )
   }
   using _ = acquireLock(folder)
   // Files of an interrupted restore are removed first, and its marker last.
@@ -86,11 +94,22 @@ async function stage(staging: string, options: RestoreOptions): Promise<Prepared
   await mkdir(staging, { mode: 0o700 })
   await syncFolder(dirname(staging))
   try {
-    return await prepareNode({ ...options, folder: staging })
+    const prepared = await prepareNode({ ...options, folder: staging })
+    if (options.previous !== undefined) await copyAudit(options.previous, staging)
+    return prepared
   } catch (error) {
     await rm(staging, { recursive: true, force: true })
     throw error
   }
+}
+
+async function copyAudit(previous: string, staging: string): Promise<void> {
+  const [audit, after] = [join(staging, 'audit-previous'), join(staging, 'cluster.db')]
+  if (!(await isSameFacility(join(previous, 'audit'), after)))
+    throw new RestoreRefusedError(`The audit files in ${previous} are not those of the backup's facility.`)
+  await cp(join(previous, 'audit'), audit, { recursive: true, dereference: true })
+  const databases = { before: join(previous, 'cluster.db'), after }
+  await displaceAudit(staging, { audit, databases, at: Date.now() })
 }
 
 async function publish(staging: string, folder: string): Promise<void> {

@@ -8,21 +8,19 @@ import { optionalTexts } from '@holdfast/api/contract/texts-schema'
 import * as z from 'zod'
 import { ConfigError } from '../../../config/errors.ts'
 import { nodeCall, noInput, noResult } from '../../../data/calls/definition.ts'
-import type { NodeCalls, NodeRef } from '../../../data/calls/node-calls.ts'
+import type { NodeCalls } from '../../../data/calls/node-calls.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
-import type { Proposer } from '../../../log/proposer.ts'
-import type { Logger } from '../../../platform/logger.ts'
 import { addressesOf } from '../../../platform/networks.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
+import type { PowerAudit } from './power-audit.ts'
 
 interface Options {
   nodeCalls: NodeCalls
   directory: Pick<Directory, 'edges'>
   standing: Pick<Standing, 'voters'>
-  proposer: Pick<Proposer, 'propose'>
-  logger: Logger
+  powerAudit: Pick<PowerAudit, 'record'>
 }
 
 /** The process that runs the role. */
@@ -76,30 +74,12 @@ export class NodeRestart implements Part, NodesApi {
         'conflict',
         msg`${textOf(plan, 'warning') ?? ''} Use --force to restart ${node.name} anyway.`,
       )
-    try {
-      await this.#audit(node, force, caller)
-    } catch (error) {
-      // A restart may be the remedy for a lost quorum, so it must not depend on one.
-      if (!force || !(error instanceof HoldfastError) || error.code !== 'no-quorum') throw error
-      this.#o.logger.warn(
-        { node: node.name, by: caller.personId },
-        'restarting a node without an audit event, because there is no quorum',
-      )
-    }
+    await this.#o.powerAudit.record(
+      { node: node.id, name: node.name, action: 'restart', force },
+      callerActor(caller),
+    )
     await this.#o.nodeCalls.call(restartCall, node.id, {})
     return plan
-  }
-
-  async #audit({ id, name }: NodeRef, force: boolean, caller: Caller): Promise<void> {
-    const { proposer } = this.#o
-    const actor = callerActor(caller)
-    try {
-      await proposer.propose('node.restart', actor, { node: id, name, force })
-    } catch (error) {
-      if (!(error instanceof HoldfastError) || error.code !== 'conflict') throw error
-      // A member runs a version without that command.
-      await proposer.propose('settings.node', actor, { node: id, settings: { restart: true, force } })
-    }
   }
 }
 
@@ -112,7 +92,7 @@ export function quorumWarning(cluster: { voters: number; healthy: number } | nul
   const count = msg`${healthy} of ${voters} voting nodes are online, and the quorum is ${quorum}.`
   return healthy === quorum
     ? joinTexts([count, msg`The cluster is read-only while this node restarts.`])
-    : joinTexts([count, msg`Without a quorum, the restart cannot be recorded in the audit log.`])
+    : joinTexts([count, msg`The audit log records the restart when the quorum returns.`])
 }
 
 function refuseInvalidSettings(error: unknown): never {

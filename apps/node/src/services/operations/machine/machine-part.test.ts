@@ -6,13 +6,13 @@ import { expect, test, vi } from 'vitest'
 import { dhcpSettings } from '../../../machine/network/check.ts'
 import { machinePart } from './machine-part.ts'
 
-test('without a quorum, a shutdown is logged and proceeds, and a network change is refused', async () => {
+test('without a quorum, a shutdown proceeds, and a network change is refused', async () => {
   const submit = vi.fn()
-  const warn = vi.fn()
+  const record = vi.fn()
   const part = machinePart({
     folder: { identity: { nodeId: 'n_1' } },
     config: { trustedProxies: [] },
-    logger: { warn },
+    powerAudit: { record },
     proposer: { propose: () => Promise.reject(new HoldfastError('no-quorum', 'There is no quorum.')) },
     nodeCalls: {
       find: () => ({ id: 'n_1', name: 'node1' }),
@@ -26,7 +26,7 @@ test('without a quorum, a shutdown is logged and proceeds, and a network change 
   expect(submit).not.toHaveBeenCalled()
   await machine.power({ action: 'shutdown' }, caller)
   expect(submit).toHaveBeenCalledOnce()
-  expect(warn).toHaveBeenCalledOnce()
+  expect(record.mock.calls).toMatchObject([[{ node: 'n_1', action: 'shutdown', force: true }, { id: 'p_1' }]])
 })
 
 test('another node may report card settings that are not valid input', () => {

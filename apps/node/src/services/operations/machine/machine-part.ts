@@ -23,6 +23,7 @@ import { AlertSet } from '../../../platform/alerts.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { randomToken } from '../../../platform/random.ts'
 import { callerActor } from '../../../state/commands.ts'
+import type { PowerAudit } from '../../cluster/nodes/power-audit.ts'
 import { cardFindings } from './card-alerts.ts'
 import { LocalMachine } from './local-machine.ts'
 
@@ -69,7 +70,7 @@ function machineOperations({ folder, directory, machineClock, nodeCalls, parts, 
   }
 }
 
-function auditDetail(request: MachineRequest): Record<string, unknown> {
+function auditDetail(request: Exclude<MachineRequest, { do: 'power' }>): Record<string, unknown> {
   switch (request.do) {
     case 'network':
       return { network: 'requested', cards: request.cards }
@@ -79,8 +80,6 @@ function auditDetail(request: MachineRequest): Record<string, unknown> {
       return { network: 'reverted' }
     case 'time':
       return { timeServers: request.servers }
-    case 'power':
-      return { power: request.action }
     case 'boot-loader':
       return { bootLoader: 'update requested' }
   }
@@ -110,28 +109,18 @@ export function handleRelayMachine(calls: CallHandlers, clock: MachineOptions['m
 }
 
 /** Network, time servers and power of any node's machine. */
-export function machinePart(options: MachineOptions): Part {
-  const { folder, proposer, nodeCalls, config, logger } = options
+export function machinePart(options: MachineOptions & { powerAudit: Pick<PowerAudit, 'record'> }): Part {
+  const { folder, proposer, nodeCalls, config, powerAudit } = options
   const operations = machineOperations(options)
   /** The latest network change that was requested through this node, by the ID of its target. */
   const changes = new Map<string, { id: string; token: string; caller: Caller; expiresMs: number }>()
 
-  async function audit(node: NodeRef, request: MachineRequest, caller: Caller): Promise<void> {
+  async function audit({ id: node, name }: NodeRef, request: MachineRequest, caller: Caller): Promise<void> {
     const actor = callerActor(caller)
-    try {
-      if (request.do === 'power') {
-        await proposer.propose('node.power', actor, {
-          node: node.id,
-          name: node.name,
-          action: request.action,
-        })
-        return
-      }
-    } catch (error) {
-      // `conflict`: a member runs a version without that command.
-      if (!(error instanceof HoldfastError) || error.code !== 'conflict') throw error
-    }
-    await proposer.propose('settings.node', actor, { node: node.id, settings: auditDetail(request) })
+    // The last node of a cluster has no quorum when its turn to shut down comes.
+    if (request.do === 'power')
+      await powerAudit.record({ node, name, action: request.action, force: true }, actor)
+    else await proposer.propose('settings.node', actor, { node, settings: auditDetail(request) })
   }
 
   /** The audit event precedes the request, because afterwards the machine may be off or unreachable. */
@@ -140,15 +129,7 @@ export function machinePart(options: MachineOptions): Part {
     const isDirect = target.id === folder.identity.nodeId && config.trustedProxies.length === 0
     const input = { request, client: isDirect ? unmapped(caller.remote) : null }
     await operations.check(target.id, input)
-    await audit(target, request, caller).catch((error: unknown) => {
-      // The last node of a cluster has no quorum when its turn to shut down comes.
-      if (request.do !== 'power' || !(error instanceof HoldfastError) || error.code !== 'no-quorum')
-        throw error
-      logger.warn(
-        { node: target.name, action: request.action, by: caller.personId },
-        'a power request has no audit event, because there is no quorum',
-      )
-    })
+    await audit(target, request, caller)
     await operations.submit(target.id, input)
   }
 
