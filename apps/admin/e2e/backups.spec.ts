@@ -79,11 +79,12 @@ test('a backup key is created in the browser, and backups are encrypted with it'
   await expect(page.getByText(/^age1/).first()).toBeVisible()
   expect(sent.filter((each) => each.includes('AGE-SECRET-KEY'))).toEqual([])
 
-  await page.getByRole('button', { name: 'Back up now' }).click()
+  await page.getByRole('button', { name: 'Back up now' }).dblclick()
   const table = page.getByRole('grid', { name: 'Backups' })
   // It has the lowest priority: on a busy machine it takes its time.
   await expect(table.getByText('.hfbackup')).toBeVisible({ timeout: 120_000 })
   await expect(table.getByText('never')).toBeVisible()
+  await expect(page.getByText('already in progress')).toHaveCount(0)
 
   await test.step('it is tested: with a mistyped key, with the key file, damaged, and repaired', async () => {
     const dialog = page.getByRole('dialog', { name: 'Test backup' })
@@ -138,7 +139,7 @@ test('a backup key is created in the browser, and backups are encrypted with it'
     const saving = page.waitForEvent('download')
     await table.getByRole('button', { name: 'Download' }).click()
     const saved = await saving
-    expect(saved.suggestedFilename()).toMatch(/^north-harbour-server-room-1-\d{8}T\d{6}Z\.hfbackup$/)
+    expect(saved.suggestedFilename()).toMatch(/^north-harbour-server-room-1-\d{8}T\d{6}Z-\w{12}\.hfbackup$/)
     expect((await readFile(await saved.path())).subarray(0, 17).toString()).toBe('holdfast-backup 1')
     await expect(page.getByText('downloaded by warden')).toBeVisible()
     await restoreOnNewNode(await contexts.openPage(), { backup: await saved.path(), key: text.trim() })
@@ -184,12 +185,15 @@ test('a backup key is created in the browser, and backups are encrypted with it'
     await expect(shownKey).not.toHaveValue(previousKey)
   })
 
+  await page.goto(`${node.url}/`)
+  await expect(page.getByRole('region', { name: 'Last backup' })).toContainText(/Off-node copy: .*, on sftp:/)
+  await expect(page.getByRole('heading', { name: 'Healthy' })).toBeVisible()
+
+  await page.getByRole('region', { name: 'Last backup' }).getByRole('link').click()
   await table.getByRole('button', { name: 'Actions', exact: true }).click()
   await page.getByRole('menuitem', { name: 'Delete…' }).click()
   await page.getByRole('button', { name: 'Delete' }).click()
   await expect(page.getByText('No backups yet')).toBeVisible()
-
-  await page.goto(`${node.url}/`)
-  await expect(page.getByRole('region', { name: 'Last backup' })).toContainText(/Off-node copy: .*, on sftp:/)
-  await expect(page.getByRole('heading', { name: 'Healthy' })).toBeVisible()
+  await page.getByRole('navigation').getByRole('link', { name: 'Overview' }).click()
+  await expect(page.getByRole('region', { name: 'Last backup' })).toContainText('No node has a backup')
 })

@@ -14,7 +14,7 @@ test('the status board shows a missing backup, a stopped node and an overdue ala
   await expect(page.getByRole('list', { name: 'Problems' })).toContainText('The facility has no backup.')
   const tile = (name: string) => page.getByRole('region', { name, exact: true })
   await expect(tile('Nodes')).toContainText('1 of 1 online')
-  await expect(tile('Last backup')).toContainText('No backup has been created')
+  await expect(tile('Last backup')).toContainText('No node has a backup')
   await expect(tile('Disk')).toContainText(/\d+ % of/)
   await expect(tile('Certificate')).toContainText('Valid')
   await expect(tile('User devices')).toContainText('0 offline')

@@ -36,6 +36,13 @@ test('a backup leaves its node by download, and comes back in the set-up of a ne
     const { backups } = node.owner.api
     const fresh = await backups.status.query()
     expect(fresh).toMatchObject({ settings: { recipient: key.recipient, signed: true }, isKeySaved: false })
+    const unknown = { file: 'other.hfbackup', sha256: 'a'.repeat(64), index: 1 }
+    await expect(backups.testFailed.mutate({ ...unknown, fault: 'damaged', lostFiles: 0 })).rejects.toThrow(
+      'not a backup of this facility',
+    )
+    await expect(backups.proven.mutate({ ...unknown, auditSeq: 1 })).rejects.toThrow(
+      'not a backup of this facility',
+    )
     // The last step of set-up in the browser.
     await backups.markKeySaved.mutate()
     await eventually('the first backup', async () => (await backups.status.query()).running === null)
@@ -67,6 +74,7 @@ test('a backup leaves its node by download, and comes back in the set-up of a ne
     await eventually('the note of it', async () => (await backups.status.query()).outside)
     await backups.remove.mutate({ file: file.file })
     expect((await backups.list.query()).files).toEqual([])
+    expect((await backups.status.query()).last).toEqual([])
     expect(readdirSync(join(node.dataDir, 'backups'))).toEqual([])
   }
   {
@@ -116,6 +124,7 @@ test('a backup leaves its node by download, and comes back in the set-up of a ne
   await using node = await startNode({ setUp: false, dataDir })
   expect((await node.api().setup.state.query()).restored?.upTo).toBeGreaterThan(0)
   const owner = await node.signIn(ownerName)
+  expect(await owner.api.backups.status.query()).toMatchObject({ last: [], restoredFrom: expect.any(Number) })
   expect(await entriesOf(owner.api, channel)).toHaveLength(2)
   expect((await ask(node, owner, `/files/${photo}`))?.body.equals(content)).toBe(true)
 })

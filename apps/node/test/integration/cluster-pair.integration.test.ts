@@ -63,7 +63,13 @@ test('the backup of a member becomes a single node, which grows to a cluster aga
     'the test',
     async () => (await first.owner.api.backups.status.query()).proven?.file === file,
   )
-  const [from, dataDir] = [join(member.dataDir, 'backups', file), join(path, 'data')]
+  // The other member fetches it, and its copy is enough for the restore.
+  const { backups } = first.owner.api
+  await eventually('the copy', async () => (await backups.status.query()).memberCopy?.nodes.length === 2)
+  await eventually('its listing', async () =>
+    (await backups.list.query()).files.some((each) => each.file === file),
+  )
+  const [from, dataDir] = [join(first.dataDir, 'backups', file), join(path, 'data')]
   done(await holdfast(['backup', 'restore', from, '--data', dataDir, '--key-file', keyFile]))
 
   const ports = await newPorts()

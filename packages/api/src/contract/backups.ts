@@ -162,8 +162,12 @@ export interface BackupStatus {
   running: BackupProgress | null
   /** The last attempt of this node since it started, when it failed. */
   failure: { at: number; message: string; text?: NodeText | undefined } | null
-  /** The newest backup of each node that made one. A backup that a test found damaged or forged does not count. */
+  /** The newest backup of each node that still exists on a current member. A backup that a test found damaged or forged does not count. */
   last: BackupMade[]
+  /** The newest backup that at least 2 cluster members have, and their names. */
+  memberCopy: { createdAt: number; nodes: string[] } | null
+  /** The creation time of the backup that the facility was restored from; null once it has created a backup itself. */
+  restoredFrom: number | null
   /** Label of the USB stick that gets each new backup; null: this machine copies to none. */
   stickLabel: string | null
   /** Null: none is known to be. As in `last`, a damaged or forged backup does not count. */
@@ -190,6 +194,8 @@ export interface BackupFile {
   file: string
   bytes: number
   facility: string
+  /** Of the node that created it. */
+  nodeId: string
   nodeName: string
   version: string
   createdAt: number

@@ -15,6 +15,7 @@ import { StatusLabel } from '../../../components/status-label.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
 import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { downloadFrom } from '../../../lib/download.ts'
+import { failureOf } from '../../../lib/errors.ts'
 import { formatBytes, formatNumber } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
 import { translateText } from '../../../lib/text/translate-text.ts'
@@ -116,7 +117,10 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
   }, [isRunning, newest])
   return (
     <Stack hasGutter>
-      <FailureAlert error={create.error} />
+      {/* After a conflict, the page shows the backup that is already in progress. */}
+      <FailureAlert
+        error={create.error && failureOf(create.error).code === 'conflict' ? null : create.error}
+      />
       {failure !== null && !isRunning && (
         <Alert variant="danger" isInline title={t`The last backup failed`}>
           <RenderedText text={failure.text ?? failure.message} /> (<RelativeTime at={failure.at} />)
@@ -132,7 +136,7 @@ export function BackupFiles({ status, mayCreate }: { status: BackupStatus; mayCr
         <StackItem>
           <BusyButton
             variant="secondary"
-            onClick={() => create.mutate()}
+            onClick={({ detail: clicks }) => clicks < 2 && create.mutate()}
             isDisabled={isRunning}
             isBusy={create.isPending}
           >

@@ -8,7 +8,7 @@ import { RelativeTime } from '../../../components/relative-time.tsx'
 import { shownName } from '../../../lib/text/shown-name.ts'
 
 /** How old the newest backup is that would survive the loss of this machine. */
-export function OutsideNote({ status: { outside, last } }: { status: BackupStatus }) {
+export function OutsideNote({ status: { outside, last, memberCopy } }: { status: BackupStatus }) {
   if (outside !== null)
     return (
       <p className="hf-gap-below">
@@ -31,6 +31,15 @@ export function OutsideNote({ status: { outside, last } }: { status: BackupStatu
       </p>
     )
   if (last.length === 0) return null
+  if (memberCopy)
+    return (
+      <p className="hf-gap-below">
+        <Trans>
+          Latest backup stored off its node: <RelativeTime at={memberCopy.createdAt} />, on{' '}
+          {ph({ location: memberCopy.nodes.join(', ') })}.
+        </Trans>
+      </p>
+    )
   return (
     <Alert
       className="hf-gap-below"

@@ -15,6 +15,7 @@ const titles: Record<string, string> = {
   'audit-forwarding': t`Audit forwarding`,
   backup: t`Scheduled backups`,
   'backup-copy': t`Backup copies`,
+  'backup-member-copy': t`Copies of other members’ backups`,
   'backup-test': t`Backup test`,
   'built-in-programs': t`Built-in program check`,
   'network-cards': t`Network card check`,

@@ -60,6 +60,20 @@ test('a recent copy off the machine makes the board green, and its own age and l
   )
 })
 
+test('the backup tile counts copies on other members, and knows of a restore', () => {
+  const memberCopy = { createdAt: now - hourMs, nodes: ['one', 'two'] }
+  expect(tile('backup', { backups: { ...backups, outside: null, memberCopy } })).toMatchObject({
+    detail: 'Stored on one, two',
+    findings: [],
+  })
+  expect(tile('backup', { backups: { ...backups, last: [], restoredFrom: now - 5 * hourMs } })).toMatchObject(
+    {
+      value: 'None',
+      detail: 'Restored from a backup created 5 h ago',
+    },
+  )
+})
+
 test.each<[string, object, NodeAlert[]]>([
   ['no backup', { backups: { ...backups, last: [] } }, [alert('backup-missing')]],
   [
@@ -159,5 +173,5 @@ test('a lost node is a warning, a lost quorum is grave, and a disconnected site 
   expect(tile('sites', { nodes: [node('pier', 'edge', 'unreachable')] })?.detail).toBe('Link down: pier')
 })
 
-test('regression: without a backup, the time of the last one is "Never"', () =>
-  expect(tile('backup', { backups: { ...backups, last: [] } })?.value).toBe('Never'))
+test('regression: without a backup, the time of the last one is "None"', () =>
+  expect(tile('backup', { backups: { ...backups, last: [] } })?.value).toBe('None'))

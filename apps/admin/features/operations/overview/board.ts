@@ -23,7 +23,10 @@ export interface Tile {
 }
 
 type Reading = Pick<Tile, 'value' | 'detail' | 'findings'>
-type Backups = Pick<BackupStatus, 'settings' | 'last' | 'outside' | 'failedTest'>
+type Backups = Pick<
+  BackupStatus,
+  'settings' | 'last' | 'outside' | 'memberCopy' | 'restoredFrom' | 'failedTest'
+>
 
 export interface BoardFacts {
   status: Pick<
@@ -94,25 +97,40 @@ function copyText({ createdAt, to, place, by }: BackupCopy, now: number): string
     : t`Off-node copy: ${age}, on ${{ location: place }}`
 }
 
+function noBackupReading({ settings, failedTest, restoredFrom }: Backups, now: number): Reading {
+  const reading = (detail: string, message = t`The facility has no backup. Create one now.`) => ({
+    value: t`None`,
+    detail,
+    findings: [warning('backup-missing', message)],
+  })
+  if (settings.recipient === null)
+    return reading(
+      t`No backup key yet`,
+      t`The facility has no backup. Create a backup key to start daily backups.`,
+    )
+  if (failedTest) return reading(t`A backup failed its test`)
+  if (!restoredFrom) return reading(t`No node has a backup`)
+  return reading(
+    t`Restored from a backup created ${{ age: formatAge(restoredFrom, now) }}`,
+    t`The facility has created no backup since it was restored. Create one now.`,
+  )
+}
+
 /** The data is protected only by a recent backup that is not on the machine that it was taken from. */
-function backupReading({ settings, last, outside, failedTest }: Backups, now: number): Reading {
+function backupReading(backups: Backups, now: number): Reading {
+  const { settings, last, outside, memberCopy } = backups
   const newestAt = Math.max(0, ...last.map(({ at }) => at))
-  if (newestAt === 0) {
-    const [detail, message] =
-      settings.recipient === null
-        ? [t`No backup key yet`, t`The facility has no backup. Create a backup key to start daily backups.`]
-        : [t`No backup has been created`, t`The facility has no backup. Create one now.`]
-    const findings = [warning('backup-missing', message)]
-    return failedTest
-      ? { value: t`None`, detail: t`A backup failed its test`, findings }
-      : { value: t`Never`, detail, findings }
-  }
-  const isRecent = outside !== null && now - outside.createdAt <= overdueMs(settings.schedule)
+  if (newestAt === 0) return noBackupReading(backups, now)
+  const isRecent = (copy: { createdAt: number } | null) =>
+    !!copy && now - copy.createdAt <= overdueMs(settings.schedule)
+  const value = formatAge(newestAt, now)
+  if (memberCopy && isRecent(memberCopy) && !isRecent(outside))
+    return { value, detail: t`Stored on ${{ nodes: memberCopy.nodes.join(', ') }}`, findings: [] }
   const message = t`No recent backup is stored off this machine. A disk failure or fire could destroy all messages.`
   return {
-    value: formatAge(newestAt, now),
+    value,
     detail: outside === null ? t`No copy off this machine` : copyText(outside, now),
-    findings: isRecent ? [] : [warning('backup-copy-overdue', message)],
+    findings: isRecent(outside) ? [] : [warning('backup-copy-overdue', message)],
   }
 }
 

@@ -31,7 +31,7 @@ export function backupCommand(): Command {
     )
     .addCommand(
       nodeCommand('list')
-        .description('List the backups in the node’s backup folder.')
+        .description('List the facility’s backups in the node’s backup folder.')
         .option('--folder <dir>', 'list a folder on this machine instead, without signing in')
         .action(list),
     )
@@ -197,10 +197,20 @@ async function status(flags: NodeFlags): Promise<void> {
       newest === undefined
         ? view.failedTest
           ? 'none that can be restored'
-          : 'never'
+          : view.restoredFrom
+            ? `none yet; restored from a backup of ${dateTime(view.restoredFrom)}`
+            : 'none'
         : `${age(newest.at)} ago on ${newest.nodeName}, ${newest.file}`,
     ],
-    ['Off-node copy', outsideText(view.outside)],
+    ['Off-node copy', view.memberCopy && !view.outside ? 'only on other members' : outsideText(view.outside)],
+    ...(view.memberCopy
+      ? [
+          ['On members', `${age(view.memberCopy.createdAt)} old, on ${view.memberCopy.nodes.join(', ')}`] as [
+            string,
+            string,
+          ],
+        ]
+      : []),
     ['Next', view.nextAt === null ? 'none on this node' : dateTime(view.nextAt)],
     ['Restore tested', view.proven === null ? 'never' : `${age(view.proven.at)} ago, ${view.proven.file}`],
   ])

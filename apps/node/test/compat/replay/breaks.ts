@@ -10,6 +10,8 @@ export interface Break {
   now: Record<string, Json>
 }
 
+const backupName = 'port-of-kaldvik-kaldvik-1-<time>-<hex>.hfbackup'
+
 export const breaks: Break[] = [
   ...(
     [
@@ -24,6 +26,16 @@ export const breaks: Break[] = [
     changelog: 'For the previous behaviour, set `directRetention` to `false` first.',
     now: Object.fromEntries(steps.map((step) => [`${step}.output.0.directRetention`, true])),
   })),
+  {
+    scenario: 'basics',
+    case: 'backup',
+    changelog: 'Match backups with `*.hfbackup`',
+    now: {
+      '3.output.0.file': backupName,
+      '4.output.0.file': backupName,
+      '5.output.0.last.0.file': backupName,
+    },
+  },
   {
     scenario: 'basics',
     case: 'backup',

@@ -6,6 +6,7 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  renameSync,
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
@@ -248,9 +249,9 @@ describe('the folder', () => {
     await facility.create({ folder, about, keep: 1 })
     const names = readdirSync(folder).toSorted()
     expect(names).toEqual([
-      'mill-mill-1-20260303T000000Z.hfbackup',
-      'mill-mill-1-20260304T000000Z.hfbackup',
-      'mill-mill-2-19700101T000000Z.hfbackup',
+      expect.stringMatching(/^mill-mill-1-20260303T000000Z-\w{12}\.hfbackup$/),
+      expect.stringMatching(/^mill-mill-1-20260304T000000Z-\w{12}\.hfbackup$/),
+      expect.stringMatching(/^mill-mill-2-19700101T000000Z-\w{12}\.hfbackup$/),
       'other.hfbackup',
     ])
     await retain(folder, { nodeId: facility.nodeId, facility: 'Mill', keep: 1 })
@@ -272,11 +273,45 @@ describe('the folder', () => {
     expect(readdirSync(folder).toSorted()).toEqual(expected.toSorted())
   })
 
+  test('a backup and a copy with the names of an earlier release are listed and pruned as before', async () => {
+    const folder = facility.folder('earlier names')
+    const [old, copy] = ['', 'copy-'].map((prefix) => `${prefix}mill-mill-1-20260301T000000Z.hfbackup`)
+    renameSync(join(folder, (await facility.create({ folder })).file), join(folder, old!))
+    copyFileSync(join(folder, old!), join(folder, copy!))
+    expect((await listBackups(folder)).files.map(({ problem }) => problem)).toEqual([null, null])
+    const { removed } = await facility.create({ folder, createdAt: Date.UTC(2026, 2, 2), keep: 1 })
+    expect(removed).toEqual([old])
+  })
+
+  test('a damaged database makes no backup, and the earlier ones stay', async () => {
+    const folder = facility.folder('corrupt')
+    const { file } = await facility.create({ folder })
+    // An index that no longer matches its table, which the backup's own queries do not notice.
+    const write: typeof writeBackup = (request) => {
+      const db = openDatabase(request.copy.file, { role: 'writer' })
+      const sql = "SELECT rootpage FROM sqlite_schema WHERE type = 'index' AND tbl_name = 'recovery_code'"
+      const page = db.prepare(sql).pluck().get() as number
+      const pageBytes = db.pragma('page_size', { simple: true }) as number
+      db.close()
+      const cellCount = (page - 1) * pageBytes + 3
+      writeFileSync(request.copy.file, readFileSync(request.copy.file).fill(0, cellCount, cellCount + 2))
+      return writeBackup(request)
+    }
+    const creating = facility.create({
+      folder,
+      createdAt: Date.UTC(2026, 2, 2),
+      keep: 1,
+      write: (request) => write(request),
+    })
+    await expect(creating).rejects.toThrow('The database of this node is damaged')
+    expect(readdirSync(folder)).toEqual([file])
+  })
+
   test('regression: backups from a clock that was ahead do not push out the one that was just made', async () => {
     const folder = facility.folder('ahead')
     for (const day of [1, 2]) await facility.create({ folder, createdAt: Date.UTC(2036, 2, day), keep: 2 })
     const { file } = await facility.create({ folder, createdAt: Date.UTC(2026, 2, 3), keep: 2 })
-    expect(readdirSync(folder).toSorted()).toEqual([file, 'mill-mill-1-20360302T000000Z.hfbackup'])
+    expect(readdirSync(folder).toSorted()).toEqual([file, expect.stringContaining('-20360302T')])
   })
 
   test('regression: a backup that is being downloaded stays until the next one after that', async () => {

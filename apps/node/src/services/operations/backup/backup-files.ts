@@ -38,7 +38,7 @@ export interface WantedFile {
   size: number
 }
 
-const idPattern = /^f_[0-9a-z]{20}$/
+export const idPattern = /^f_[0-9a-z]{20}$/
 const indexSchema = z.array(z.tuple([z.string().regex(idPattern), z.int().min(0)]))
 
 /** A disk that has no links, or is another one than that of the node. */

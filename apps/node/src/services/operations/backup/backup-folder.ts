@@ -60,11 +60,29 @@ async function describe(folder: string, file: string): Promise<BackupList['files
     const head = await readHead(path)
     const { about, bytes, sha256 } = head
     const { facility, node, version, createdAt, index, recipient, signed } = about
-    const facts = { facility, nodeName: node.name, version, createdAt, index, recipient, signed, sha256 }
+    const facts = {
+      facility,
+      nodeId: node.id,
+      nodeName: node.name,
+      version,
+      createdAt,
+      index,
+      recipient,
+      signed,
+      sha256,
+    }
     const files = contentOf(path, head)
     return { file, bytes, ...facts, files, ...untested, problem: null }
   } catch (error) {
-    const unknown = { facility: '', nodeName: '', version: '', createdAt: 0, index: 0, signed: false }
+    const unknown = {
+      facility: '',
+      nodeId: '',
+      nodeName: '',
+      version: '',
+      createdAt: 0,
+      index: 0,
+      signed: false,
+    }
     const problem = (error as Error).message
     return { file, bytes: 0, ...unknown, recipient: '', sha256: '', files: null, ...untested, problem }
   }

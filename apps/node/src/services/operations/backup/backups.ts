@@ -2,20 +2,18 @@
 
 import { join } from 'node:path'
 import type { BackupTestFailedInput, RunningBackupTest } from '@holdfast/api/contract/backup-test'
-import {
-  type BackupCopy,
-  type BackupFileInput,
-  type BackupKeyInput,
-  type BackupList,
-  type BackupMade,
-  type BackupProgress,
-  type BackupProofInput,
-  type BackupSettings,
-  type BackupSettingsInput,
-  type BackupStatus,
-  type BackupsApi,
-  type BackupTestInput,
-  backupKeep,
+import type {
+  BackupFileInput,
+  BackupKeyInput,
+  BackupList,
+  BackupMade,
+  BackupProgress,
+  BackupProofInput,
+  BackupSettings,
+  BackupSettingsInput,
+  BackupStatus,
+  BackupsApi,
+  BackupTestInput,
 } from '@holdfast/api/contract/backups'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { HoldfastError, textOfError } from '@holdfast/api/contract/errors'
@@ -37,7 +35,7 @@ import type { Clock } from '../../../platform/clock.ts'
 import { Job, ReportedError } from '../../../platform/jobs/job.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import { wording } from '../../../platform/texts.ts'
-import { isBeingTested, isUnusable, recoveryRecipient } from '../../../state/apply/backup.ts'
+import { type BackupIdentity, isBeingTested, isUnusable } from '../../../state/apply/backup.ts'
 import { type Actor, callerActor, systemActor } from '../../../state/commands.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
@@ -47,18 +45,21 @@ import { RekeyedFiles } from '../../../upgrade/rekeyed-files.ts'
 import { needsPreviousCa, readFileKeys } from '../../files/store/stored-keys.ts'
 import { BackupDisk } from './backup-disk.ts'
 import { linkedFiles } from './backup-files.ts'
-import { listBackups, sweepTemporary } from './backup-folder.ts'
+import { sweepTemporary } from './backup-folder.ts'
+import { backupSettings, checkRecipient, noKey, signingKeyOf } from './backup-settings.ts'
 import { BackupTests, type BackupTestsOptions } from './backup-tests.ts'
 import { type CreatedBackup, createBackup, KeysReplacedError } from './create-backup.ts'
+import { BackupInventory } from './inventory.ts'
 import { type KeptBackup, KeptBackups } from './kept-backups.ts'
+import { MemberCopies } from './member-copies.ts'
 import { updateProtectionAlerts } from './protection-alerts.ts'
-import { defaultSchedule, nextBackupAt } from './schedule.ts'
+import { nextBackupAt } from './schedule.ts'
 import { StickCopies } from './stick-copies.ts'
 import { backupFolderOf } from './targets/node-folder.ts'
 import { TargetCopies } from './targets/target-copies.ts'
 import { TargetSettings } from './targets/target-settings.ts'
 import { openFailure, testStatus, withTestResults } from './test-history.ts'
-import { lastUsableBackups, lastUsableCopy } from './usable-backups.ts'
+import { lastUsableCopy, locationOf, restoredFrom } from './usable-backups.ts'
 
 /** How often the schedule is looked at. */
 const tickMs = 30_000
@@ -89,6 +90,8 @@ export interface BackupsOptions {
 export class Backups implements BackupsApi {
   readonly copies: TargetCopies
   readonly tests: BackupTests
+  readonly memberCopies: MemberCopies
+  private readonly inventory: BackupInventory
   private readonly o: BackupsOptions
   private readonly target: TargetSettings
   private readonly startedAt: number
@@ -100,6 +103,8 @@ export class Backups implements BackupsApi {
   private readonly abort = new AbortController()
   readonly job = new Job({ name: 'backup', everyMs: tickMs, runsAtStart: true, run: () => this.tick() })
   private running: BackupProgress | null = null
+  /** Without a quorum, the state does not record a backup. */
+  private madeAt: number | null = null
   private work: Promise<void> | null = null
   private failure: BackupStatus['failure'] = null
 
@@ -112,6 +117,21 @@ export class Backups implements BackupsApi {
     this.startedAt = clock.now()
     this.disk = new BackupDisk(values, folders)
     this.kept = new KeptBackups({ folder: this.folder, nodeId: folder.identity.nodeId, proposer, logger })
+    const shared = { ...options, folder: this.folder, nodeId: folder.identity.nodeId }
+    this.inventory = new BackupInventory({
+      ...shared,
+      onChange: () => {
+        options.liveQueries.changed('backup')
+        this.memberCopies.job.wake()
+      },
+    })
+    this.memberCopies = new MemberCopies({
+      ...shared,
+      filesFolder: join(folder.path, 'files'),
+      inventory: this.inventory,
+      values,
+      isInUse: (file) => this.isInUse(file),
+    })
     this.tests = new BackupTests(options, this.kept)
     this.sticks = new StickCopies({
       paths: appliancePaths(readEnvironment().machineRoot),
@@ -139,9 +159,10 @@ export class Backups implements BackupsApi {
   start(): void {
     const { logger } = this.o
     this.tests.start()
-    sweepTemporary(this.folder, this.o.folder.identity.nodeId).catch((error: Error) =>
-      logger.warn({ err: error }, 'the backup folder could not be cleaned up'),
-    )
+    Promise.all([
+      sweepTemporary(this.folder, this.o.folder.identity.nodeId),
+      this.memberCopies.sweep(),
+    ]).catch((error: Error) => logger.warn({ err: error }, 'the backup folder could not be cleaned up'))
   }
 
   async stop(): Promise<void> {
@@ -150,18 +171,7 @@ export class Backups implements BackupsApi {
   }
 
   settings(): BackupSettings {
-    const { schedule, nodes, keep, stick, files } = this.o.directory.settings.get('backup')
-    const recipient = recoveryRecipient(this.o.directory)
-    return {
-      recipient,
-      signed: this.signingKey() !== null,
-      schedule: schedule ?? (recipient === null ? { kind: 'off' } : defaultSchedule),
-      nodes: nodes ?? 'leader',
-      keep: keep ?? backupKeep.usual,
-      stick: stick ?? false,
-      files: files ?? true,
-      version: this.o.directory.settings.version('backup'),
-    }
+    return backupSettings(this.o.directory)
   }
 
   status(): BackupStatus {
@@ -173,7 +183,9 @@ export class Backups implements BackupsApi {
       folder: this.folder,
       running: this.running,
       failure: this.failure,
-      last: lastUsableBackups(db, directory),
+      last: this.inventory.last(),
+      memberCopy: this.inventory.memberCopy(),
+      restoredFrom: restoredFrom(db),
       stickLabel: this.sticks.label,
       outside,
       lastCopy: outside && { at: outside.createdAt, location: locationOf(outside) },
@@ -184,7 +196,7 @@ export class Backups implements BackupsApi {
   }
 
   async list(): Promise<BackupList> {
-    return this.rekeyed.correct(withTestResults(await listBackups(this.folder), this.o.directory))
+    return this.rekeyed.correct(withTestResults(await this.inventory.list(), this.o.directory))
   }
 
   find(file: string): Promise<KeptBackup> {
@@ -204,7 +216,13 @@ export class Backups implements BackupsApi {
         'conflict',
         msg`This backup is being tested. Delete it after the test has finished.`,
       )
+    if (!(await this.inventory.list()).files.some((each) => each.file === file))
+      throw new HoldfastError(
+        'not-found',
+        `There is no backup ${file} on this node; it may have been deleted.`,
+      )
     await this.kept.remove(file, callerActor(caller))
+    await this.inventory.scan()
   }
 
   async create(caller: Caller): Promise<BackupProgress> {
@@ -220,16 +238,7 @@ export class Backups implements BackupsApi {
   }
 
   async setKey({ version, recipient, signingKey }: BackupKeyInput, caller: Caller): Promise<BackupSettings> {
-    // A key that has the right form and a wrong check sum would make backups that nobody can open.
-    const { Encrypter } = await import('age-encryption')
-    try {
-      new Encrypter().addRecipient(recipient)
-    } catch {
-      throw new HoldfastError(
-        'bad-request',
-        'The public backup key is mistyped: its checksum does not match.',
-      )
-    }
+    await checkRecipient(recipient)
     const [{ proposer }, actor] = [this.o, callerActor(caller)]
     if (signingKey === undefined)
       await proposer.propose('backup.configure', actor, { version, change: { recipient } })
@@ -250,10 +259,12 @@ export class Backups implements BackupsApi {
   }
 
   async testFailed(value: BackupTestFailedInput, caller: Caller): Promise<void> {
+    await this.demandKnown(value)
     await this.tests.recordFailure(value, callerActor(caller))
   }
 
   async proven(value: BackupProofInput, caller: Caller): Promise<void> {
+    await this.demandKnown(value)
     await this.o.proposer.propose('backup.proven', callerActor(caller), value)
   }
 
@@ -309,10 +320,10 @@ export class Backups implements BackupsApi {
           createdAt: clock.now(),
           recipient,
         },
-        signingKey: this.signingKey(),
+        signingKey: signingKeyOf(directory),
         filesFolder: this.settings().files ? join(folder.path, 'files') : null,
         keep: this.settings().keep,
-        isInUse: (name) => this.kept.isInUse(name) || isBeingTested(directory, name),
+        isInUse: (name) => this.isInUse(name),
         areKeysReplaced: () => fileKeys.get() !== fileKey && this.settings().recipient !== recipient,
         snapshots: this.o.snapshots,
         readIndex: () => this.o.log.readIndex(),
@@ -323,6 +334,8 @@ export class Backups implements BackupsApi {
         },
       })
       this.failure = null
+      this.madeAt = clock.now()
+      await this.inventory.scan()
       incidents.clear((code) => code === alertCode)
       if (created.isShortOfRoom)
         this.alert(
@@ -376,13 +389,14 @@ export class Backups implements BackupsApi {
       .catch((why: Error) => logger.warn({ err: why }, 'a backup failure could not be recorded'))
   }
 
-  private tick(): void {
+  private async tick(): Promise<void> {
     this.sticks.look()
     this.copies.poll()
-    this.updateAlerts()
     const nextAt = this.nextAt()
     if (nextAt !== null && nextAt <= this.o.clock.now() && this.running === null)
       this.begin(systemActor, true)
+    await this.inventory.refresh()
+    this.updateAlerts()
     if (this.failure !== null) throw new ReportedError(this.failure.message)
   }
 
@@ -390,12 +404,12 @@ export class Backups implements BackupsApi {
   private nextAt(): number | null {
     const { recipient, nodes } = this.settings()
     if (recipient === null || (nodes === 'leader' && !this.o.leads())) return null
-    const made = Object.values(this.made())
+    const made = this.made()
     const { nodeId } = this.o.folder.identity
     const counted = nodes === 'leader' ? made : made.filter((each) => each.node === nodeId)
     // What a wrong clock dated ahead says nothing about when the next one is due.
     const now = this.o.clock.now()
-    const times = counted.map((each) => each.at).filter((at) => at <= now)
+    const times = [...counted.map((each) => each.at), this.madeAt ?? Infinity].filter((at) => at <= now)
     const { schedule: chosen, scheduledAt = 0 } = this.o.directory.settings.get('backup')
     const due = nextBackupAt({
       chosen,
@@ -416,11 +430,10 @@ export class Backups implements BackupsApi {
   /** This node's newest backup, unless only the leader creates backups and another node has a newer one. */
   private backupToCopy(): string | null {
     const made = this.made()
-    const own = made[this.o.folder.identity.nodeId]
+    const own = made.find(({ node }) => node === this.o.folder.identity.nodeId)
     if (own === undefined || isRestoreDrill(this.o.directory) || isUnusable(this.o.directory, own))
       return null
-    const isSuperseded =
-      this.settings().nodes === 'leader' && Object.values(made).some(({ at }) => at > own.at)
+    const isSuperseded = this.settings().nodes === 'leader' && made.some(({ at }) => at > own.at)
     return isSuperseded ? null : own.file
   }
 
@@ -435,7 +448,8 @@ export class Backups implements BackupsApi {
       setUpAt: Math.min(...[...directory.nodes.values()].map(({ addedAt }) => addedAt)),
       hasKey: recipient !== null,
       isKeySaved: testStatus(db, directory).isKeySaved,
-      hasBackup: Object.keys(this.made()).length > 0,
+      hasBackup: this.inventory.last().length > 0,
+      isFirstBackupDue: this.made().length === 0 && this.failure === null && this.nextAt() !== null,
       schedule,
       target,
       copiedAt: Math.max(setAt, outside?.createdAt ?? 0),
@@ -446,35 +460,33 @@ export class Backups implements BackupsApi {
     })
   }
 
-  /** Null: the present recovery key came without one. */
-  private signingKey(): string | null {
-    const known = this.o.directory.settings.get('backup-signing')
-    return known !== null && known.recipient === this.o.directory.settings.get('backup').recipient
-      ? known.signingKey
-      : null
+  /** A removed member's backups do not count, so the schedule replaces them at once. */
+  private made(): BackupMade[] {
+    const { settings, nodes } = this.o.directory
+    return Object.values(settings.get('backup-made')).filter(({ node }) => nodes.has(node))
   }
 
-  private made(): Record<string, BackupMade> {
-    return this.o.directory.settings.get('backup-made')
+  private isInUse(file: string): boolean {
+    return this.kept.isInUse(file) || isBeingTested(this.o.directory, file)
+  }
+
+  /** @throws HoldfastError `not-found` */
+  private async demandKnown(backup: BackupIdentity): Promise<void> {
+    if (!(await this.inventory.knows(backup)))
+      throw new HoldfastError('not-found', msg`${backup.file} is not a backup of this facility.`)
   }
 }
-
-function locationOf({ to, place, by }: BackupCopy): string {
-  if (to === 'download') return `download by ${by}`
-  return to === 'stick' ? `USB stick ${place}` : place
-}
-
-const noKey = () =>
-  new HoldfastError(
-    'conflict',
-    'The facility has no backup key to encrypt backups with. Create one on the Backups page, or with: holdfast backup key create',
-  )
 
 export const backupsPart = (backups: Backups): Part => ({
   name: 'backups',
   api: { backups, backupTarget: backups.copies },
-  jobs: [backups.job, backups.copies.job, backups.tests.job],
-  committed: { setting: (keys) => keys.includes('backup-failures') && backups.updateAlerts() },
+  jobs: [backups.job, backups.copies.job, backups.tests.job, backups.memberCopies.job],
+  committed: {
+    setting: (keys) => {
+      if (keys.includes('backup-failures')) backups.updateAlerts()
+      if (keys.includes('backup-made')) backups.job.wake()
+    },
+  },
   start: () => backups.start(),
   stop: () => backups.stop(),
 })

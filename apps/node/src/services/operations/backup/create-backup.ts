@@ -3,7 +3,7 @@
  *
  * 1 this node's leftovers are removed, free space is checked · 2 what any node acknowledged before is applied here · 3 the database is
  * copied in DATA/outgoing, without stopping anybody · 4 files of messages are linked or copied beside the place of the backup, and the
- * copy is compressed, encrypted, written there and flushed · 5 the copy goes · 6 the file gets its name, durably · 7 older ones go. A crash leaves no file that is listed,
+ * copy is checked, compressed, encrypted, written there and flushed · 5 the copy goes · 6 the file gets its name, durably · 7 older ones go. A crash leaves no file that is listed,
  * and nothing unencrypted outside the data folder, whose `outgoing` the next start empties.
  */
 import { stat } from 'node:fs/promises'
@@ -189,6 +189,12 @@ function asRefusal(error: unknown, folder: string): HoldfastError {
     return new HoldfastError(
       'disk-full',
       msg`The disk for ${folder} is out of space or inodes (check df -h and df -i). Delete old backups, keep fewer, or set backupDir to another disk.`,
+      { cause: error },
+    )
+  if (code?.startsWith('SQLITE_CORRUPT'))
+    return new HoldfastError(
+      'conflict',
+      msg`The database of this node is damaged (${textOfError(error)}). The earlier backups were kept. Check the disk, then restore a backup or replace this cluster member.`,
       { cause: error },
     )
   if (code === 'EROFS')

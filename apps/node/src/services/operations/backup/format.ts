@@ -10,6 +10,7 @@
  * The last line finds what a disk or a copy damaged, without the key; it protects from nobody who means it. What is
  * encrypted protects itself, and the manifest's signature shows who made it.
  */
+import { hash as hashOf } from 'node:crypto'
 import * as z from 'zod'
 
 export const backupSuffix = '.hfbackup'
@@ -112,14 +113,17 @@ export function readFilesTrailer(text: string): { alone: number; index: number }
   return alone === undefined ? null : { alone: Number(alone), index: Number(index) }
 }
 
-/** `port-of-kaldvik-kaldvik-1-20260301T023000Z.hfbackup` */
-export function backupFileName({
-  facility,
-  node,
-  createdAt,
-}: Pick<About, 'facility' | 'node' | 'createdAt'>) {
+type Naming = Pick<About, 'facility' | 'node' | 'createdAt'>
+
+/** `port-of-kaldvik-kaldvik-1-20260301T023000Z-5d41402abc4b.hfbackup`. The last part stands for the node's ID, because names can be equal. */
+export function backupFileName(about: Naming): string {
+  return `${nameStem(about)}-${hashOf('sha256', about.node.id).slice(0, 12)}${backupSuffix}`
+}
+
+/** Every release's names begin with this. */
+function nameStem({ facility, node, createdAt }: Naming): string {
   const time = new Date(createdAt).toISOString().replaceAll(/[-:]|\.\d+/g, '')
-  return `${plain(facility, 'facility')}-${plain(node.name, 'node')}-${time}${backupSuffix}`
+  return `${plain(facility, 'facility')}-${plain(node.name, 'node')}-${time}`
 }
 
 /** Marks the copies that a node stores as a backup target, and keeps the sender away from that node's own backups. */
@@ -127,7 +131,7 @@ export const copyPrefix = 'copy-'
 
 /** The prefix alone is not enough, because a facility's name may begin with "copy". */
 export const isNodeCopy = (name: string, about: About): boolean =>
-  name.startsWith(copyPrefix + backupFileName(about).slice(0, -backupSuffix.length))
+  name.startsWith(copyPrefix + nameStem(about))
 
 function plain(text: string, otherwise: string): string {
   const words = text

@@ -21,6 +21,8 @@ export interface Protection {
   /** Someone has shown that the secret key was kept. */
   isKeySaved: boolean
   hasBackup: boolean
+  /** The schedule is about to create one, such as after a restore or with a new key. */
+  isFirstBackupDue: boolean
   schedule: BackupSchedule
   target: BackupTarget | null
   /** The later of the newest off-node backup and the last change of the target. */
@@ -48,10 +50,18 @@ export function updateProtectionAlerts(alerts: Pick<Alerts, 'raise' | 'clear'>, 
   }
 }
 
-function missing({ now, leads, setUpAt, hasKey, isKeySaved, hasBackup }: Protection): NodeText | null {
+function missing({
+  now,
+  leads,
+  setUpAt,
+  hasKey,
+  isKeySaved,
+  hasBackup,
+  isFirstBackupDue,
+}: Protection): NodeText | null {
   if (!leads || now - setUpAt < graceMs) return null
   if (!hasKey) return msg`The facility has no backup. Create a backup key to start daily backups.`
-  if (!hasBackup) return msg`The facility has no backup. Create one now.`
+  if (!hasBackup) return isFirstBackupDue ? null : msg`The facility has no backup. Create one now.`
   return isKeySaved
     ? null
     : msg`No backup can be restored without the backup key, and nobody has confirmed that it was saved. Test a backup with the recovery kit from set-up. If you do not have the kit, create a new backup key.`

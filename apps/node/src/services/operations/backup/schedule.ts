@@ -11,7 +11,7 @@ export interface ScheduleFacts {
   /** The schedule that a user chose, and when; undefined: the default applies. */
   chosen: BackupSchedule | undefined
   chosenAt: number
-  /** When the newest backup that exists was created; null: there is none for the current key. */
+  /** When a current member last created a backup; null: never. */
   doneAt: number | null
   /** The later of the node's start and the last change of the key or the settings. */
   readyAt: number

@@ -4,7 +4,7 @@ import type { BackupList } from '@holdfast/api/contract/backups'
 import { expect, test } from 'vitest'
 import { TestMachine } from '../../../state/machine-fixture.ts'
 import { testStatus, withTestResults } from './test-history.ts'
-import { lastUsableBackups, lastUsableCopy } from './usable-backups.ts'
+import { lastUsableCopy } from './usable-backups.ts'
 
 function facility() {
   const machine = new TestMachine().setUp()
@@ -55,10 +55,7 @@ function facility() {
         ({ failedTest, provenAt }) => failedTest?.fault ?? (provenAt === null ? 'untested' : 'passed'),
       )
     },
-    counted: () => ({
-      last: lastUsableBackups(db, directory)[0]?.file,
-      copy: lastUsableCopy(db, directory)?.file,
-    }),
+    copy: () => lastUsableCopy(db, directory)?.file,
   }
 }
 
@@ -93,19 +90,19 @@ test.each(['interrupted', 'disk-full', 'newer', 'error'] as const)(
   },
 )
 
-test('a damaged backup is neither the last backup nor the off-node copy', () => {
+test('a damaged backup is not the off-node copy', () => {
   using site = facility()
   const [a, b] = [site.backUp('a'), site.backUp('b')]
   site.download(b)
   site.test(b, 'files-missing')
-  expect(site.counted()).toEqual({ last: 'b', copy: 'b' })
+  expect(site.copy()).toBe('b')
   site.test(b, 'damaged')
-  expect(site.counted()).toEqual({ last: 'a', copy: undefined })
+  expect(site.copy()).toBeUndefined()
   site.download(a)
   site.download(b)
-  expect(site.counted()).toEqual({ last: 'a', copy: 'a' })
+  expect(site.copy()).toBe('a')
   site.test({ ...a, sha256: 'f'.repeat(64) }, 'damaged')
-  expect(site.counted()).toEqual({ last: undefined, copy: undefined })
+  expect(site.copy()).toBeUndefined()
 })
 
 test('a new key is untested until a backup that was created with it passes', () => {

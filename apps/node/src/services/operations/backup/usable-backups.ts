@@ -1,4 +1,4 @@
-/** The newest backups and off-node copy that can be restored. The state has only the newest, so the audit log supplies the previous ones. */
+/** The newest copy outside its node that can be restored. The state has only the newest, so the audit log supplies the previous ones. */
 import type { BackupCopy, BackupMade } from '@holdfast/api/contract/backups'
 import { prepared } from '@holdfast/db'
 import type Database from 'better-sqlite3'
@@ -10,6 +10,8 @@ type State = Pick<Directory, 'people' | 'settings'>
 
 const searchedEvents = 200
 const recentSql = `SELECT at, actor, target, event ->> '$.detail' AS detail FROM audit_event WHERE action = ? ORDER BY seq DESC LIMIT ${searchedEvents}`
+const originSql = `SELECT action, event ->> '$.detail.createdAt' AS createdAt FROM audit_event
+  WHERE seq = max(coalesce((SELECT max(seq) FROM audit_event WHERE action = 'backup.created'), 0), (SELECT max(seq) FROM audit_event WHERE action = 'backup.restored'))`
 
 function recent<Detail>(db: Database.Database, action: string) {
   const rows = prepared(db, recentSql).all(action) as {
@@ -21,18 +23,15 @@ function recent<Detail>(db: Database.Database, action: string) {
   return rows.map((row) => ({ ...row, detail: JSON.parse(row.detail) as Detail }))
 }
 
-/** One for each node, the newest first. */
-export function lastUsableBackups(db: Database.Database, directory: State): BackupMade[] {
-  const usable = Object.values(directory.settings.get('backup-made')).flatMap((made) => {
-    if (!isUnusable(directory, made)) return made
-    const previous = recent<BackupMade>(db, 'backup.created').find(
-      ({ target, detail }) => target === made.node && !isUnusable(directory, detail),
-    )
-    if (previous === undefined) return []
-    const { file, bytes, index, sha256 } = previous.detail
-    return { ...made, at: previous.at, file, bytes, index, sha256 }
-  })
-  return usable.toSorted((a, b) => b.at - a.at)
+/** The creation time of the backup that the facility was restored from, until it has created one itself. */
+export function restoredFrom(db: Database.Database): number | null {
+  const latest = prepared(db, originSql).get() as { action: string; createdAt: number } | undefined
+  return latest?.action === 'backup.restored' ? latest.createdAt : null
+}
+
+export function locationOf({ to, place, by }: BackupCopy): string {
+  if (to === 'download') return `download by ${by}`
+  return to === 'stick' ? `USB stick ${place}` : place
 }
 
 export function lastUsableCopy(db: Database.Database, directory: State): BackupCopy | null {

@@ -1,7 +1,7 @@
 /**
  * Writes a backup file from a copy of the database.
  *
- * 1 the copy is read for its place in the log and the head of its audit log · 2 the files that it knows are put beside the backup ·
+ * 1 the copy is checked, and read for its place in the log and the head of its audit log · 2 the files that it knows are put beside the backup ·
  * 3 head of the file · 4 manifest and parts go through tar, Zstandard and age into the file, and are hashed on the way · 5 last
  * line · 6 the file is flushed. It counts only once it is renamed (create-backup.ts).
  */
@@ -188,10 +188,13 @@ async function feedFile(
     throw new Error('the database copy changed on disk while it was being read; check the disk for faults')
 }
 
-/** Where a copy of the database stands, and which files it knows. */
+/** Where a copy of the database stands, and which files it knows. @throws `SQLITE_CORRUPT` if a restore would refuse it as damaged */
 async function placeOf(file: string) {
   const db = openDatabase(file, { role: 'reader' })
   try {
+    const faults = db.pragma('integrity_check(3)', { simple: true })
+    if (faults !== 'ok')
+      throw Object.assign(new Error(String(faults).slice(0, 200)), { code: 'SQLITE_CORRUPT' })
     const applied = db
       .prepare(
         'SELECT "index", lower(hex(chain)) AS chain, auditSeq AS seq, lower(hex(auditHash)) AS hash FROM applied WHERE id = 1',

@@ -51,7 +51,7 @@ const unreadableText = msg`The copy was checked only by size. Give the user perm
 
 const partSuffix = '.part'
 /** The end of `backupFileName`. The text before it names the facility and the node. */
-const timeSuffix = /\d{8}T\d{6}Z(-\d+)?\.hfbackup$/
+const timeSuffix = /\d{8}T\d{6}Z(-[\da-f]+)*\.hfbackup$/
 
 interface CopyRequest {
   file: string
