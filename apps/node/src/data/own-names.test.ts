@@ -1,6 +1,6 @@
 import type { NetworkInterfaceInfo } from 'node:os'
 import { expect, test } from 'vitest'
-import { ownNames, withRelays } from './own-names.ts'
+import { ownNames, ownUrls, withRelays } from './own-names.ts'
 
 const at = (address: string) => ({ address, internal: false }) as NetworkInterfaceInfo
 
@@ -35,4 +35,22 @@ test('regression: a relay with a name that no certificate can have takes nobody 
     hostnames: ['one', 'gate.pier.internal'],
     ipAddresses: ['10.2.0.5'],
   })
+})
+
+test('the listed addresses are those on which the node listens, and those of a proxy', () => {
+  const interfaces = { eth0: [at('192.0.2.5'), at('fd00::5')], eth1: [at('198.51.100.5')] }
+  const urls = (host: string, more: object = {}) =>
+    ownUrls({ host, publicNames: [], publicPort: 0, ...more }, 7443, interfaces)
+  expect(urls('::')).toEqual([
+    'https://192.0.2.5:7443',
+    'https://[fd00::5]:7443',
+    'https://198.51.100.5:7443',
+  ])
+  expect(urls('0.0.0.0')).toEqual(['https://192.0.2.5:7443', 'https://198.51.100.5:7443'])
+  expect(urls('198.51.100.5')).toEqual(['https://198.51.100.5:7443'])
+  expect(urls('127.0.0.1')).toEqual(['https://127.0.0.1:7443'])
+  expect(urls('127.0.0.1', { publicNames: ['192.0.2.9'], publicPort: 8443 })).toEqual([
+    'https://192.0.2.9:8443',
+    'https://127.0.0.1:7443',
+  ])
 })

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { isIP, isIPv4 } from 'node:net'
 import { hostname, type NetworkInterfaceInfo } from 'node:os'
 import { checkHost, hostOf } from '@holdfast/api/contract/domain'
-import { httpsUrl, isProvisional, ownInterfaces } from '../platform/addresses.ts'
+import { httpsUrl, isProvisional, isWildcard, listensOn, ownInterfaces } from '../platform/addresses.ts'
 import { certificateLimits, isHostname } from '../trust/ca.ts'
 
 export interface OwnNames {
@@ -57,11 +57,23 @@ export const ownPublicNames = (publicNames: readonly string[]): string[] => [
   ...ownNames([]).ipAddresses.filter(isIPv4),
 ]
 
-/** Where browsers reach this node, by number. Link-local addresses are listed only if there is no other. */
-export function ownUrls(publicNames: readonly string[], port: number): string[] {
-  const all = ownNames(publicNames).ipAddresses.filter(
-    (a) => a !== '127.0.0.1' && !a.startsWith('::1') && !a.startsWith('fe80'),
-  )
+/**
+ * Where browsers reach this node, by number: the addresses on which it listens, and those in `publicNames`, which may be a proxy's.
+ * Link-local addresses are listed only if there is no other.
+ */
+export function ownUrls(
+  { host, publicNames, publicPort }: { host: string; publicNames: readonly string[]; publicPort: number },
+  listeningPort: number,
+  interfaces = ownInterfaces(),
+): string[] {
+  const port = publicPort || listeningPort
+  if (!isWildcard(host)) {
+    const named = publicNames.filter((name) => isIP(name) !== 0).map((name) => httpsUrl(name, port))
+    return [...new Set([...named, httpsUrl(host, listeningPort)])]
+  }
+  const all = ownNames(publicNames, { interfaces })
+    .ipAddresses.filter((a) => a !== '127.0.0.1' && !a.startsWith('::1') && !a.startsWith('fe80'))
+    .filter((a) => listensOn(host, a) || publicNames.includes(a))
   const lasting = all.filter((a) => !isProvisional(a))
   return (lasting.length > 0 ? lasting : all).map((a) => httpsUrl(a, port))
 }

@@ -30,6 +30,10 @@ export const machineAddresses = (): string[] =>
 /** Whether the setting `host` stands for all addresses of a family. */
 export const isWildcard = (host: string): boolean => host === '::' || host === '0.0.0.0'
 
+/** Whether the setting `host` includes an address of this machine. */
+export const listensOn = (host: string, address: string): boolean =>
+  host === '::' || host === address || (host === '0.0.0.0' && !isIPv6(address))
+
 export const isLoopbackHost = (host: string): boolean =>
   host === 'localhost' || (isIP(host) !== 0 && addressScope(host) === 'loopback')
 

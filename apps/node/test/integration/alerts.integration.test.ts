@@ -126,6 +126,42 @@ test('a rule neither posts to nor names a channel that the caller is not in', as
   expect(JSON.stringify(await operator.api.alerts.config.query())).not.toContain(channel)
 })
 
+test('an alert names a private channel to an owner, but not to an installer, another channel or a mail', async () => {
+  const { node } = shared
+  const { api } = node.owner
+  const [sender, installer] = [await node.newPerson(), await node.newPerson({ role: 'installer' })]
+  const { id } = await api.channels.create.mutate({ name: 'clinic', kind: 'group', members: [sender.id] })
+  const { relay, mails } = await smtpServer()
+  await setRelay(node.owner, relay, password)
+  const mailRule = await addRule(node.owner, { kind: 'mail', to: ['ops@site'] })
+  const channel = await node.newChannel([])
+  await addRule(node.owner, { kind: 'channel', channel })
+  const client = await node.connect(sender)
+  client.send({ t: 'send', channel: id, id: 'call-1', body: 'Room 4', ack: { withinMs: 1000, from: 'any' } })
+  const seenBy = async ({ api: { alerts, overview, nodeStatus } }: Person) =>
+    [
+      await alerts.list.query(),
+      await overview.status.query(),
+      await overview.current.query(),
+      await nodeStatus.get.query({}),
+    ].map((result) => JSON.stringify(result))
+  const isAbout = (text: string) => text.includes('alarm-unanswered')
+  const mail = await eventually('the mail', async () => mails.find(isAbout))
+  const post = await eventually('the post', async () =>
+    (await api.messages.page.query({ channel })).entries.map((entry) => JSON.stringify(entry)).find(isAbout),
+  )
+  for (const text of await seenBy(node.owner)) expect(text).toContain('in #clinic')
+  for (const text of [mail, post, ...(await seenBy(installer))]) {
+    expect(text).toContain('An alarm from someone in a private channel')
+    for (const secret of ['clinic', sender.name, sender.id]) expect(text).not.toContain(secret)
+  }
+  await api.alerts.removeRule.mutate({ version: await versionOf(node.owner), id: mailRule })
+  await api.channels.archive.mutate({ id, archived: true })
+  const resolved = ({ api: { alerts } }: Person) => alerts.resolved.query().then((all) => JSON.stringify(all))
+  await expect.poll(() => resolved(node.owner)).toContain('in #clinic')
+  expect(await resolved(installer)).not.toContain('clinic')
+})
+
 test('the default delivery rings an operator for a test, until the role ends', async () => {
   const { node } = shared
   const [operator, helpdesk] = [

@@ -297,7 +297,7 @@ test("a device's input for an unreplicated channel raises an alert, and goes to 
   )
   expect(alert).toMatchObject({
     level: 'alert',
-    message: expect.stringMatching(/in hq, .*core node/),
+    message: expect.stringMatching(/in #hq, .*core node/),
   })
 })
 

@@ -204,7 +204,7 @@ export const deliveryAlertCode = (ruleId: string): `alert-delivery:${string}` =>
 export interface AlertsApi {
   list(caller: Caller): Promise<AlertList>
   /** The newest first. */
-  resolved(): ResolvedAlert[]
+  resolved(caller: Caller): ResolvedAlert[]
   mute(value: AlertMute, caller: Caller): Promise<void>
   config(caller: Caller): AlertConfig
   saveRule(value: AlertRuleSave, caller: Caller): Promise<AlertConfig>

@@ -1,5 +1,7 @@
 /** One node's status, disk and charts. */
+
 import * as z from 'zod'
+import type { Caller } from './calls.ts'
 import { type NodeTarget, nodeTarget } from './nodes.ts'
 import { statusViewSchema } from './overview.ts'
 
@@ -65,6 +67,6 @@ export const nodeStatusViewSchema = z.object({
 export type NodeStatusView = z.infer<typeof nodeStatusViewSchema>
 
 export interface NodeStatusApi {
-  get(input: NodeTarget): Promise<NodeStatusView>
+  get(input: NodeTarget, caller: Caller): Promise<NodeStatusView>
   charts(input: ChartsQuery & NodeTarget): Promise<ChartsView>
 }

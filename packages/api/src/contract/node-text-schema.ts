@@ -30,6 +30,7 @@ const nestedUpTo = (depth: number): z.ZodType<NodeText, NodeText> =>
     id: z.string().refine(usesValuesOnce, 'repeats a placeholder'),
     quotes: z.string().optional(),
     quotesFiles: z.string().optional(),
+    conceals: z.object({ channel: z.string(), person: z.string().optional() }).optional(),
     values: z
       .array(z.union(depth > 1 ? [...plainValues, nestedUpTo(depth - 1)] : plainValues))
       .max(nodeTextLimits.values)

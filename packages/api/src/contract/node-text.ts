@@ -10,6 +10,8 @@ export interface NodeText {
   quotes?: string | undefined
   /** The same for the names of its files. */
   quotesFiles?: string | undefined
+  /** This part stands for the name of a channel, or of a person in it, which only some readers may see. */
+  conceals?: { channel: string; person?: string | undefined } | undefined
 }
 
 /** A value that each language formats for itself. `english` is its form in the English text. */

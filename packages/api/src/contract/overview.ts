@@ -1,5 +1,7 @@
 /** The state of a node: views, and the service behind the procedures. */
+
 import * as z from 'zod'
+import type { Caller } from './calls.ts'
 import { coreLinkStateSchema } from './frames.ts'
 import { optionalNodeText } from './node-text-schema.ts'
 import { optionalTexts } from './texts-schema.ts'
@@ -103,8 +105,8 @@ export interface CurrentStatus extends Pick<StatusView, 'nodeName' | 'alerts'> {
 }
 
 export interface OverviewApi {
-  status(): Promise<StatusView>
-  current(): CurrentStatus
+  status(caller: Caller): Promise<StatusView>
+  current(caller: Caller): CurrentStatus
 }
 
 export type DiskEncryption = StatusView['diskEncryption']

@@ -10,7 +10,7 @@ import { procedure, router } from './trpc.ts'
 
 export const alerts = router({
   list: procedure.query(({ ctx }) => ctx.services.alerts.list(ctx.caller)),
-  resolved: procedure.query(({ ctx }) => ctx.services.alerts.resolved()),
+  resolved: procedure.query(({ ctx }) => ctx.services.alerts.resolved(ctx.caller)),
   mute: procedure.input(alertMute).mutation(({ ctx, input }) => ctx.services.alerts.mute(input, ctx.caller)),
   config: procedure.query(({ ctx }) => ctx.services.alerts.config(ctx.caller)),
   saveRule: procedure

@@ -3,7 +3,7 @@ import { nodeTarget } from '../contract/nodes.ts'
 import { procedure, router } from './trpc.ts'
 
 export const nodeStatus = router({
-  get: procedure.input(nodeTarget).query(({ ctx, input }) => ctx.services.nodeStatus.get(input)),
+  get: procedure.input(nodeTarget).query(({ ctx, input }) => ctx.services.nodeStatus.get(input, ctx.caller)),
   charts: procedure.input(nodeChartsQuery).query(({ ctx, input }) => ctx.services.nodeStatus.charts(input)),
 })
 

@@ -74,6 +74,17 @@ test('the backup tile counts copies on other members, and knows of a restore', (
   )
 })
 
+test('a cluster without fault tolerance is not healthy', () => {
+  expect(problems(cluster('online', 'online'))).toMatchObject([{ code: 'no-fault-tolerance' }])
+  expect(verdict(cluster('online'))).toMatchObject({ look: 'warning' })
+  expect(verdict(cluster('online', 'online', 'online')).title).toBe('Healthy')
+})
+
+test('unknown alerts are not healthy', () => {
+  expect(verdictOf(tilesOf(), [], 0, ['two']).text).toBe('Not available: Alerts of two.')
+  expect(verdictOf(tilesOf(), [], 0, null).title).toBe('The status is incomplete')
+})
+
 test.each<[string, object, NodeAlert[]]>([
   ['no backup', { backups: { ...backups, last: [] } }, [alert('backup-missing')]],
   [

@@ -45,6 +45,8 @@ const diskDangerShare = 0.95
 /** Certificates renew themselves well before this. */
 const certificateWarningMs = 14 * 24 * hourMs
 const namesShown = 3
+/** The smallest cluster that keeps its quorum when a node fails. */
+const tolerantClusterSize = 3
 
 const unknown: Reading = { value: '–', detail: t`Not available`, findings: null }
 
@@ -55,18 +57,33 @@ function namesOf(nodes: NodeRow[]): string {
   return nodes.length > namesShown ? `${names.join(', ')}, …` : names.join(', ')
 }
 
+const fragileCluster = (nodes: number): Finding => ({
+  ...warning(
+    'no-fault-tolerance',
+    nodes === 1
+      ? t`The cluster has only 1 node, so it has no fault tolerance. Add 2 more nodes.`
+      : t`The cluster has no fault tolerance: it becomes read-only if either of its 2 nodes fails. Add a third node.`,
+  ),
+  remedy: { label: t`Open nodes`, path: paths.nodes(), action: 'cluster.status' },
+  help: 'operating/cluster',
+})
+
 function nodesReading(nodes: NodeRow[]): Reading {
   const down = nodes.filter(({ state }) => state !== 'online')
   const [up, total] = [nodes.length - down.length, nodes.length]
+  // A node that is down is the more urgent problem, and the reason why none can be spared.
+  const isFragile = down.length === 0 && nodes[0]?.kind === 'member' && total < tolerantClusterSize
   return {
     value: t`${up} of ${total} online`,
     detail: down.length > 0 ? t`Not online: ${{ names: namesOf(down) }}` : namesOf(nodes),
-    findings: down.map(({ name }) => ({
-      level: up > total / 2 ? 'warning' : 'alert',
-      code: 'node-unreachable',
-      node: name,
-      message: t`The node ${name} is not online.`,
-    })),
+    findings: isFragile
+      ? [fragileCluster(total)]
+      : down.map(({ name }) => ({
+          level: up > total / 2 ? 'warning' : 'alert',
+          code: 'node-unreachable',
+          node: name,
+          message: t`The node ${name} is not online.`,
+        })),
   }
 }
 

@@ -40,7 +40,10 @@ export function OverviewPage() {
   )
   const overdue = health.data?.overdue
   const isLoading =
-    !health.isFetched || backups.isPending || (nodes.rows === undefined && nodes.error === null)
+    !health.isFetched ||
+    backups.isPending ||
+    listed.isPending ||
+    (nodes.rows === undefined && nodes.error === null)
 
   // This node's alerts arrive at once, and also without a quorum or a link to the core.
   const node = (current ?? status)?.nodeName ?? ''
@@ -58,6 +61,7 @@ export function OverviewPage() {
       now,
     })
   const findings = [...(tiles ?? []).flatMap((tile) => tile.findings ?? []), ...clockFindings(node)]
+  const silentNodes = listed.isError ? null : (listed.data?.unknownNodes ?? null)
   const problems = problemsOf([...own, ...others], findings, overdue?.rows)
   return (
     <>
@@ -79,7 +83,7 @@ export function OverviewPage() {
           ) : (
             <>
               <OverviewHealth
-                verdict={verdictOf(tiles, problems, overdue?.total)}
+                verdict={verdictOf(tiles, problems, overdue?.total, silentNodes)}
                 problems={problems}
                 isStale={isStale}
                 lastAt={lastAt}

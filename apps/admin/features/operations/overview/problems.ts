@@ -55,7 +55,9 @@ function explains(cause: Report, symptom: Report): boolean {
 function withoutOverdue<T extends Report>(alerts: T[], overdue: Pick<OverdueAlarm, 'channel'>[]): T[] {
   const left = new Set(alerts)
   for (const { channel } of overdue) {
-    const alert = [...left].find(({ code }) => code.startsWith(`alarm-unanswered:${channel?.name}:`))
+    // The code has an open channel's name, and otherwise the ID.
+    const prefixes = [channel?.name, channel?.id].map((each) => `alarm-unanswered:${each}:`)
+    const alert = [...left].find(({ code }) => prefixes.some((prefix) => code.startsWith(prefix)))
     if (channel !== null && alert !== undefined) left.delete(alert)
   }
   return [...left]

@@ -8,11 +8,22 @@ export interface Verdict {
   text?: string
 }
 
-/** The board's headline. It counts the problems below it, and is green only if there is none and every tile is known. */
-export function verdictOf(tiles: Tile[], problems: Pick<Problem, 'level'>[], overdue = 0): Verdict {
+/**
+ * The board's headline. It counts the problems below it, and is green only if there is none and everything is known.
+ * @param silentNodes the nodes that have not reported their alerts; null: the list of alerts is not available
+ */
+export function verdictOf(
+  tiles: Tile[],
+  problems: Pick<Problem, 'level'>[],
+  overdue = 0,
+  silentNodes: readonly string[] | null = [],
+): Verdict {
   const count = (level: Problem['level']) => problems.filter((each) => each.level === level).length
   const [grave, warnings] = [count('alert'), count('warning')]
-  const unknown = tiles.filter(({ findings }) => findings === null)
+  const unknown = [
+    ...tiles.filter(({ findings }) => findings === null).map(({ title }) => title),
+    ...(silentNodes?.map((node) => t`Alerts of ${node}`) ?? [t`Alerts`]),
+  ]
   if (overdue > 0)
     return {
       look: 'danger',
@@ -36,7 +47,7 @@ export function verdictOf(tiles: Tile[], problems: Pick<Problem, 'level'>[], ove
     return {
       look: 'warning',
       title: t`The status is incomplete`,
-      text: t`Not available: ${{ subjects: unknown.map(({ title }) => title).join(', ') }}.`,
+      text: t`Not available: ${{ subjects: unknown.join(', ') }}.`,
     }
   return {
     look: 'success',

@@ -2,6 +2,7 @@ import { networkInterfaces } from 'node:os'
 import { Command } from 'commander'
 import { type ConfigInput, type ConfigKey, configKeys, configSchema, flagName } from '../../config/config.ts'
 import { fromText } from '../../config/load-config.ts'
+import { listensOn } from '../../platform/addresses.ts'
 import { type EndingSignal, exitCodes, signalCodes } from '../errors.ts'
 import { note, print } from '../output.ts'
 
@@ -77,9 +78,7 @@ function otherAddresses(host: string): string[] {
     .flatMap((list) => list ?? [])
     // A link-local address needs the name of the interface behind it, which no browser takes.
     .filter(({ internal, address }) => !internal && !/^fe[89ab]/i.test(address))
-    .filter(
-      ({ address, family }) => host === address || host === '::' || (host === '0.0.0.0' && family === 'IPv4'),
-    )
+    .filter(({ address }) => listensOn(host, address))
   return addresses.map(({ address, family }) => (family === 'IPv6' ? `[${address}]` : address))
 }
 

@@ -3,6 +3,7 @@
  * messages to their senders as undelivered (`undelivered.ts`), and reports the loss. The cluster then starts a new timeline, so that
  * clients that received the entries rewind to the last common one, and every node raises an alert.
  */
+
 import { joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Authority } from '../../data/authority.ts'
 import { readLeftEntries, removeLeftEntries } from '../../data/left-messages.ts'
@@ -12,6 +13,7 @@ import { Job } from '../../platform/jobs/job.ts'
 import { randomToken } from '../../platform/random.ts'
 import { leftOutAction } from '../../state/apply/cluster.ts'
 import { systemActor } from '../../state/commands.ts'
+import { channelValue } from '../../state/concealed-names.ts'
 
 /** The alert stays raised long enough to be seen after a weekend. */
 const alertMs = 7 * 86_400_000
@@ -66,8 +68,8 @@ export class LeftOut implements Part {
     const { directory } = this.#core
     // Direct channels are only counted, because their participants are private.
     const named = channels.flatMap(({ id, from, to }) => {
-      const channel = directory.channels.get(id)?.name ?? null
-      return channel === null ? [] : [msg`#${channel} ${from} to ${to}`]
+      const channel = directory.channels.get(id)
+      return channel?.name ? [msg`${channelValue(channel)} ${from} to ${to}`] : []
     })
     const others = channels.length - Math.min(named.length, namedChannels)
     const list = [

@@ -96,7 +96,7 @@ export const chatQueries = {
   'factors.mine': { on: ({ caller: { personId } }) => [`person:${personId}`, `credential:${personId}`] },
   /** Only staff hold it. */
   'alerts.list': {
-    on: () => ['alert', 'setting:alerts.mutes', 'device', 'person', 'files', 'messages'],
+    on: () => ['alert', 'setting:alerts.mutes', 'channel', 'device', 'person', 'files', 'messages'],
     at: ({ result }) => result?.alerts.map(({ mutedUntil }) => mutedUntil) ?? [],
   },
   'notices.list': { on: ({ caller }) => [`notice:${caller.personId}`] },

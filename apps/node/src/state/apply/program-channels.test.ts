@@ -2,6 +2,7 @@ import { inEnglish } from '@holdfast/api/contract/node-text'
 import { expect, test } from 'vitest'
 import { reviewFindings, unassignedChannels } from '../../services/messaging/tokens/assignment-alerts.ts'
 import { systemActor } from '../commands.ts'
+import { revealed, seenBy } from '../concealed-names.ts'
 import { idOf, owner, TestMachine } from '../machine-fixture.ts'
 import { assignedChannels } from '../program-channels.ts'
 
@@ -87,7 +88,7 @@ test('only owners and security officers assign a channel, whichever way the prog
     {
       level: 'warning',
       code: 'program-unassigned:panel',
-      message: expect.stringContaining(': grouped, lounge, yard.'),
+      message: expect.stringContaining(': #grouped, #lounge, #yard.'),
     },
   ])
 
@@ -133,7 +134,9 @@ test('the update keeps the channels that staff gave to a program, and reports th
 
   site.run('channel.reviewMemberships', {}, systemActor)
   expect(site.assigned()).toEqual(['channel1', 'former', 'gate', 'staff', 'yard'])
-  const message = expect.stringContaining(': panel with anna, panel in lounge, panel in trap.')
+  const message = expect.stringContaining(
+    ': panel in a direct conversation, panel in #lounge, panel in #trap.',
+  )
   expect(worded(reviewFindings(site.directory, 5000))).toEqual([
     { level: 'warning', code: 'subscriptions-closed', message },
   ])
@@ -193,6 +196,15 @@ test('the update ties earlier channel roles to their group, and reports those th
     'manager',
   ])
   expect(worded(reviewFindings(site.directory, 5000))).toEqual([
-    { level: 'warning', code: 'group-leftovers', message: expect.stringContaining(': ben in cases.') },
+    {
+      level: 'warning',
+      code: 'group-leftovers',
+      message: expect.stringContaining(': someone in a private channel.'),
+    },
   ])
+  const sees = seenBy(site.directory.people.get(owner.id))
+  const [forOwner] = [...reviewFindings(site.directory, 5000)].map(({ message }) =>
+    revealed(message, site.directory, sees),
+  )
+  expect(inEnglish(forOwner ?? '')).toContain(': ben in #cases.')
 })

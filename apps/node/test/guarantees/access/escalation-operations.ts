@@ -82,7 +82,9 @@ async function raiseAtPausedStep(f: Facility, channel: Channel): Promise<string>
   await sleep(2 * deadlineMs)
   const isAlerted = await settles(f, async () => {
     const { alerts } = await f.as(staff.owner).alerts.list.query()
-    return alerts.some(({ code }) => code === `escalation-empty:${channel.name}`)
+    return alerts.some(({ code }) =>
+      [channel.name, f.id(channel.name)].some((each) => code === `escalation-empty:${each}`),
+    )
   })
   if (!isAlerted) f.violations.push(`missing: an alert that the step of ${channel.name} is paused`)
   await setSteps(f, staff.owner, channel, [])

@@ -145,6 +145,7 @@ export class AlarmPoster {
   /** The program's assigned channels that the device names, or else all in which it may post. An edge node may know some only by name. */
   routeOf({ program, to, request }: Addressed): {
     channels: ChannelRecord[]
+    /** Their IDs. */
     unreplicated: string[]
   } {
     const { directory } = this.#o
@@ -158,9 +159,7 @@ export class AlarmPoster {
     const isTarget = (id: string, maySend: boolean) => (named.size > 0 ? named.has(id) : maySend)
     return {
       channels: local.filter((channel) => isTarget(channel.id, may('send', channel, program))),
-      unreplicated: remote
-        .filter(({ id, maySend }) => isTarget(id, maySend))
-        .map(({ id, name }) => name ?? id),
+      unreplicated: remote.filter(({ id, maySend }) => isTarget(id, maySend)).map(({ id }) => id),
     }
   }
 

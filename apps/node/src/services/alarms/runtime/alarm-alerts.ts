@@ -2,14 +2,16 @@
 
 import { hash } from 'node:crypto'
 import { priorities } from '@holdfast/api/contract/names'
-import { joinTexts, msg, type NodeText, personValue, type TextValue } from '@holdfast/api/contract/node-text'
+import { joinTexts, msg, type NodeText, type TextValue } from '@holdfast/api/contract/node-text'
 import type Database from 'better-sqlite3'
 import type { Standing } from '../../../data/standing.ts'
 import { AlertSet, type Alerts, type Finding } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
+import { shortList } from '../../../platform/texts.ts'
 import { pauseOf } from '../../../state/alarm-policy.ts'
 import { AlarmRows } from '../../../state/alarms/alarm-rows.ts'
 import { alarmLimits } from '../../../state/alarms/alarm-states.ts'
+import { channelCode, channelValue, memberValue } from '../../../state/concealed-names.ts'
 import type { Directory } from '../../../state/directory.ts'
 import type { Presence } from '../../devices/presence/presence.ts'
 import { Agenda, nextOf } from './agenda.ts'
@@ -25,6 +27,7 @@ const alertLimits = {
   flood: 1000,
   /** Unanswered alarms of one channel that have their own alert, in addition to the oldest. */
   newest: 9,
+  namedSenders: 5,
 } as const
 
 export interface AlarmAlertsOptions {
@@ -38,7 +41,6 @@ export interface AlarmAlertsOptions {
   presence: Pick<Presence, 'reachOf' | 'version'>
 }
 
-/** `place` is a channel's name, or the words for a direct conversation. */
 const problemTexts = {
   help: (sender, place) =>
     msg`An alarm from ${sender} in ${place} has a request for help that nobody has taken.`,
@@ -125,8 +127,10 @@ export class AlarmAlerts {
   }
 
   *#emptySteps(plan: EscalationPlan): Generator<Finding> {
-    for (const { id, name, kind, archivedAt } of this.#o.directory.channels.values()) {
-      if (kind === 'direct' || name === null || archivedAt !== null) continue
+    for (const channel of this.#o.directory.channels.values()) {
+      const { id, kind, archivedAt } = channel
+      if (kind === 'direct' || archivedAt !== null) continue
+      const [place, code] = [channelValue(channel), `escalation-empty:${channelCode(channel)}` as const]
       const empty = plan
         .stepsOf(id)
         .flatMap(({ isEmpty, round }, index) => (isEmpty && round === 0 ? index + 1 : []))
@@ -135,16 +139,16 @@ export class AlarmAlerts {
         .get(`alarms.policy.${id}`)
         .steps.flatMap(({ people, channels }) => [...people, ...channels])
       if (named.some((target) => pauseOf(directory, id, target) !== null)) {
-        const message = msg`Escalation targets of #${name} are skipped, because the person who added them can no longer read the channel or post in the target. A manager of the channel can restore them by saving its alarm settings.`
-        yield { level: 'alert', code: `escalation-empty:${name}`, message }
+        const message = msg`Escalation targets of ${place} are skipped, because the person who added them can no longer read the channel or post in the target. A manager of the channel can restore them by saving its alarm settings.`
+        yield { level: 'alert', code, message }
         continue
       }
       if (empty.length === 0) continue
       const message =
         empty.length === 1
-          ? msg`Escalation step ${empty.join()} of #${name} reaches nobody and is skipped. A manager of the channel can correct the targets in its alarm settings.`
-          : msg`Escalation steps ${empty.join(', ')} of #${name} reach nobody and are skipped. A manager of the channel can correct the targets in its alarm settings.`
-      yield { level: 'alert', code: `escalation-empty:${name}`, message }
+          ? msg`Escalation step ${empty.join()} of ${place} reaches nobody and is skipped. A manager of the channel can correct the targets in its alarm settings.`
+          : msg`Escalation steps ${empty.join(', ')} of ${place} reach nobody and are skipped. A manager of the channel can correct the targets in its alarm settings.`
+      yield { level: 'alert', code, message }
     }
   }
 
@@ -155,10 +159,15 @@ export class AlarmAlerts {
       [...board.open.values()].filter(({ alarm }) => alarm.closed === null),
       ({ ref }) => `${ref.channel} ${ref.from}`,
     )
-    const senders = [...groups.values()].flatMap((all) =>
-      all.length < alertLimits.flood ? [] : (directory.people.get(all[0]?.ref.from ?? '')?.name ?? []),
-    )
-    const message = msg`At least ${alertLimits.flood} alarms from ${[...new Set(senders)].join(', ')} are open in a channel. Beyond ${alarmLimits.openAlarms}, the oldest expire unacknowledged.`
+    const senders = [...groups.values()].flatMap((all) => {
+      const ref = all.length < alertLimits.flood ? undefined : all[0]?.ref
+      const [channel, sender] = [
+        directory.channels.get(ref?.channel ?? ''),
+        directory.people.get(ref?.from ?? ''),
+      ]
+      return channel && sender ? [memberValue(channel, sender)] : []
+    })
+    const message = msg`At least ${alertLimits.flood} alarms from ${shortList(senders, alertLimits.namedSenders)} are open in a channel. Beyond ${alarmLimits.openAlarms}, the oldest expire unacknowledged.`
     if (senders.length > 0) yield { level: 'alert', code: 'alarm-flood', message }
   }
 
@@ -168,17 +177,17 @@ export class AlarmAlerts {
     const found = [...board.open.keys()].flatMap((id) => this.#problems.get(id) ?? [])
     for (const [channelId, all] of Map.groupBy(found, ({ current }) => current.ref.channel)) {
       const channel = directory.channels.get(channelId)
-      const name = channel?.kind === 'direct' ? null : channel?.name
-      const place = name ? `#${name}` : msg`a direct conversation`
+      if (channel === undefined) continue
+      const place = channelValue(channel)
       for (const { current, chain, problem } of all.filter(
         (_, n) => n === 0 || n >= all.length - alertLimits.newest,
       )) {
         const sender = directory.people.get(current.ref.from)
-        const text = problemTexts[problem](sender ? personValue(sender) : current.ref.from, place)
+        const text = problemTexts[problem](sender ? memberValue(channel, sender) : msg`someone`, place)
         const isUrgent = priorities[current.alarm.priority] === 'urgent' || chain.help !== null
         yield {
           level: isUrgent ? 'alert' : 'warning',
-          code: `alarm-unanswered:${name ?? channelId}:${hash('sha256', chain.timer).slice(0, 8)}`,
+          code: `alarm-unanswered:${channelCode(channel)}:${hash('sha256', chain.timer).slice(0, 8)}`,
           message: all.length > 1 ? joinTexts([text, msg`${all.length} are unanswered there.`]) : text,
         }
       }

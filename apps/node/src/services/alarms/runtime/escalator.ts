@@ -1,15 +1,17 @@
 import { createHash } from 'node:crypto'
 import { alarmId } from '@holdfast/api/contract/alarm-state'
 import { HoldfastError, isTransient } from '@holdfast/api/contract/errors'
-import { bodyFields, msg } from '@holdfast/api/contract/node-text'
+import { bodyFields, msg, type TextValue } from '@holdfast/api/contract/node-text'
 import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Standing } from '../../../data/standing.ts'
 import type { Log } from '../../../log/log.ts'
 import type { Proposer } from '../../../log/proposer.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import type { Logger } from '../../../platform/logger.ts'
+import { errorText } from '../../../platform/texts.ts'
 import { type Alarm, type HelpRequest, helpId, revisionId } from '../../../state/alarms/alarm.ts'
 import { systemActor } from '../../../state/commands.ts'
+import { channelValue } from '../../../state/concealed-names.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { storedRoles } from '../../../state/duty/admit.ts'
 import { deviceSession } from '../../../state/newest-token.ts'
@@ -158,8 +160,11 @@ export class Escalator {
         const { alarm, step, target } = escalation
         const code = cause instanceof HoldfastError ? cause.code : 'busy'
         const { retryMs, rejectedRetryMs } = escalationLimits
-        const source = directory.channelsByNo.get(alarm.channelNo)?.name
-        const message = `Escalation step ${step} of #${source} cannot be posted to #${directory.channels.get(target)?.name}. ${cause.message}`
+        // This error becomes the alert `job-failing`.
+        const [from, to] = [directory.channelsByNo.get(alarm.channelNo), directory.channels.get(target)].map(
+          (channel) => (channel ? channelValue(channel) : msg`a channel`),
+        ) as [TextValue, TextValue]
+        const message = msg`Escalation step ${step} of ${from} cannot be posted to ${to}. ${errorText(cause)}`
         attempt.retryAt = clock.monotonic() + (isTransient(code) ? retryMs : rejectedRetryMs)
         attempt.error = new HoldfastError(code, message, { cause })
       },

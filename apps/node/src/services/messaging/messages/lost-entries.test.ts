@@ -6,7 +6,7 @@ import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
 import { currentTimeline, sharedWith } from '../../../state/timelines.ts'
 import { LostEntries, noticedMs } from './lost-entries.ts'
 
-const [first, channel] = [idOf('c', 1), 'channel1']
+const first = idOf('c', 1)
 
 /** A single node's state with two members, and what is made of what its clients report. */
 function heardBy() {
@@ -59,7 +59,7 @@ test('one member alone is not believed, two are, and the alert survives a restar
   lost.heard(two, { since: {}, lost: { [first]: [8, 12], [idOf('c', 99)]: [1, 2] } })
   await expect.poll(() => proposed).toEqual([{ lost: { [first]: [7, 12] }, again: null }])
   expect(alerts.list()).toMatchObject([
-    { code: 'state-went-back', message: expect.stringContaining(`#${channel} 7 to 12`) },
+    { code: 'state-went-back', message: expect.stringContaining('a private channel 7 to 12') },
   ])
   alerts.clear('state-went-back')
   make().start()

@@ -7,6 +7,7 @@ import type { Logger } from '../../../platform/logger.ts'
 import { randomToken } from '../../../platform/random.ts'
 import { type LostEntries as Lost, wentBackAction } from '../../../state/apply/went-back.ts'
 import { systemActor } from '../../../state/commands.ts'
+import { channelValue } from '../../../state/concealed-names.ts'
 import { mayRead } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory } from '../../../state/directory.ts'
 
@@ -221,7 +222,7 @@ export function wentBackText(lost: Lost, { channels }: Pick<Directory, 'channels
   const isNamed = ({ channel }: { channel: ChannelRecord }) => channel.name !== null
   const named = all.filter(isNamed).slice(0, namedChannels)
   const others = all.length - named.length
-  const texts = named.map(({ channel, range: [from, to] }) => msg`#${channel.name ?? ''} ${from} to ${to}`)
+  const texts = named.map(({ channel, range: [from, to] }) => msg`${channelValue(channel)} ${from} to ${to}`)
   if (others > 0)
     texts.push(
       others === 1 ? msg`and messages in 1 other channel` : msg`and messages in ${others} other channels`,

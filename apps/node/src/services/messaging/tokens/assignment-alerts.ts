@@ -1,9 +1,10 @@
 /** Alerts about memberships that do not do what they seem to do. */
-import { msg, type NodeText, personValue, type TextValue } from '@holdfast/api/contract/node-text'
+
+import { msg, type NodeText, type TextValue } from '@holdfast/api/contract/node-text'
 import type { Finding } from '../../../platform/alerts.ts'
-import { conjunction, shortList } from '../../../platform/texts.ts'
+import { shortList } from '../../../platform/texts.ts'
 import { reachesSomeone } from '../../../state/alarms/channel-reach.ts'
-import { peopleIn } from '../../../state/direct-pairs.ts'
+import { channelValue, memberValue } from '../../../state/concealed-names.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { assignedChannels, isBroadcast, isSource, isUnassigned } from '../../../state/program-channels.ts'
 import { isLive } from '../../../state/sources.ts'
@@ -13,10 +14,8 @@ const namedItems = 5
 
 const listed = (items: readonly TextValue[]): NodeText => shortList(items, namedItems)
 
-const userName = ({ id, name }: PersonRecord) => personValue({ id, displayName: name })
-
-const membership = (person: PersonRecord, { name }: ChannelRecord): NodeText =>
-  msg`${userName(person)} in ${name ?? ''}`
+const membership = (person: PersonRecord, channel: ChannelRecord): NodeText =>
+  msg`${memberValue(channel, person)} in ${channelValue(channel)}`
 
 export function* unassignedChannels(directory: Directory): Generator<Finding> {
   for (const program of directory.programs()) {
@@ -25,7 +24,7 @@ export function* unassignedChannels(directory: Directory): Generator<Finding> {
     const code = `program-unassigned:${name}` as const
     const live = assignedChannels(directory, program).filter((channel) => isLive(channel, program))
     const mayRing = program.pushTo === null && directory.sessionsOf(program.id).length > 0
-    const unassigned = namesOf(
+    const unassigned = byName(
       [...directory.channelsOf(program.no)].filter(
         (channel) => channel.archivedAt === null && isUnassigned(directory, program, channel),
       ),
@@ -34,7 +33,7 @@ export function* unassignedChannels(directory: Directory): Generator<Finding> {
       yield {
         level: 'alert',
         code,
-        message: msg`The alarms of the program ${name} reach nobody, because its channels have no recipient and no working escalation step: ${listed(namesOf(live))}. Add people to one of them.`,
+        message: msg`The alarms of the program ${name} reach nobody, because its channels have no recipient and no working escalation step: ${listed(byName(live).map(channelValue))}. Add people to one of them.`,
       }
     else if (unassigned.length > 0)
       yield {
@@ -51,8 +50,8 @@ export function* unassignedChannels(directory: Directory): Generator<Finding> {
   }
 }
 
-const namesOf = (channels: readonly ChannelRecord[]): string[] =>
-  channels.map(({ name }) => name ?? '').sort()
+const byName = (channels: readonly ChannelRecord[]): ChannelRecord[] =>
+  channels.toSorted((a, b) => (a.name ?? '').localeCompare(b.name ?? ''))
 
 /** A program that names the channel in each request may also be meant for direct conversations only. */
 const hasRoute = (directory: Directory, program: PersonRecord): boolean =>
@@ -61,8 +60,8 @@ const hasRoute = (directory: Directory, program: PersonRecord): boolean =>
     : [...directory.channelsOf(program.no)]
   ).some((channel) => isLive(channel, program))
 
-function unassignedText({ name, can, pushTo }: PersonRecord, names: readonly string[]): NodeText {
-  const [list, command] = [listed(names), `holdfast channel add ${names[0]} ${name}`]
+function unassignedText({ name, can, pushTo }: PersonRecord, channels: readonly ChannelRecord[]): NodeText {
+  const [list, command] = [listed(channels.map(channelValue)), `holdfast channel add CHANNEL ${name}`]
   if (pushTo !== null)
     return msg`The program ${name} forwards nothing from these channels, because no owner or security officer added it: ${list}. Assign or remove it in the channel's member list, or run '${command}'.`
   return can?.includes('device')
@@ -80,10 +79,9 @@ export function* reviewFindings(directory: Directory, now: number): Generator<Fi
       return channel && person && channel.members.has(person.no) ? [{ channel, person }] : []
     })
   const closed = resolve(review.closed).flatMap(({ channel, person }) => {
-    if (channel.kind !== 'direct')
-      return isUnassigned(directory, person, channel) ? [membership(person, channel)] : []
-    const others = peopleIn(directory, channel).filter(({ id }) => id !== person.id)
-    return [msg`${userName(person)} with ${conjunction(others.map(userName))}`]
+    if (channel.kind !== 'direct' && !isUnassigned(directory, person, channel)) return []
+    // Staff need the program's name, which alone does not say who reads it.
+    return [msg`${person.name} in ${channelValue(channel)}`]
   })
   if (closed.length > 0)
     yield {

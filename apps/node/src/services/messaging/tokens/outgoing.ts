@@ -18,6 +18,7 @@ import { Job, ReportedError } from '../../../platform/jobs/job.ts'
 import type { JobRunner } from '../../../platform/jobs/job-runner.ts'
 import type { Logger } from '../../../platform/logger.ts'
 import { errorText } from '../../../platform/texts.ts'
+import { channelValue } from '../../../state/concealed-names.ts'
 import { mayRead } from '../../../state/conversation.ts'
 import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { newestToken } from '../../../state/newest-token.ts'
@@ -241,7 +242,7 @@ export class Outgoing implements Part {
         level: 'warning',
         code: 'webhook-skipped',
         message: (count) =>
-          msg`Outgoing webhooks skipped messages that the receiver rejected: ${count}. The latest: ${program.name}, message ${seq} of ${channel.name ?? channel.id}; ${answer}.`,
+          msg`Outgoing webhooks skipped messages that the receiver rejected: ${count}. The latest: ${program.name}, message ${seq} of ${channelValue(channel)}; ${answer}.`,
         keepMs: keptFor.day,
       })
     }

@@ -4,6 +4,7 @@ import { AlertSet, type Alerts, type Finding, utcValue } from '../../../platform
 import type { Clock } from '../../../platform/clock.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { shortList } from '../../../platform/texts.ts'
+import { channelValue } from '../../../state/concealed-names.ts'
 import { may } from '../../../state/conversation.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { lastIssuedTokens } from '../../../state/newest-token.ts'
@@ -80,20 +81,16 @@ function* blockedBuiltIns({ settings, people, channels }: Directory): Generator<
     const { senderId, steps } = settings.get(`alarms.policy.${id}`)
     return steps.some(({ targets }) => targets.some((target) => isBlocked(senderId, target)))
   })
-  const namesOf = (uses: readonly { name: string | null }[]) =>
-    shortList(
-      uses.map(({ name }) => name ?? ''),
-      namedUses,
-    )
+  const ruleNames = rules.map(({ name }) => name)
   if (rules.length > 0)
     yield blocked(
       'alerts',
-      msg`The program "Holdfast alerts" cannot post for these delivery rules: ${namesOf(rules)}.`,
+      msg`The program "Holdfast alerts" cannot post for these delivery rules: ${shortList(ruleNames, namedUses)}.`,
     )
   if (sources.length > 0)
     yield blocked(
       'alarms',
-      msg`The program "Holdfast alarms" cannot post for the escalation steps of these channels: ${namesOf(sources)}.`,
+      msg`The program "Holdfast alarms" cannot post for the escalation steps of these channels: ${shortList(sources.map(channelValue), namedUses)}.`,
     )
 }
 

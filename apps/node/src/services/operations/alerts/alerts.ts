@@ -9,6 +9,7 @@ import { Job } from '../../../platform/jobs/job.ts'
 import type { Wording } from '../../../platform/texts.ts'
 import { within } from '../../../platform/within.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
+import { wordedForPerson } from '../../../state/concealed-names.ts'
 import { defaultLevels, deliveryRules, isDefaultRule } from '../../../state/default-delivery.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
@@ -93,7 +94,7 @@ export class AlertsService implements Part {
     this.api = {
       alerts: {
         list: (caller) => this.#list(caller),
-        resolved: () => this.#history.list().map(this.#scrub),
+        resolved: (caller) => wordedForPerson(this.#history.list().map(this.#scrub), directory, caller),
         mute: async (value, caller) =>
           void (await proposer.propose('alert.mute', callerActor(caller), value)),
         config: (caller) => rules.config(caller),
@@ -126,7 +127,10 @@ export class AlertsService implements Part {
     await this.#collector.refresh()
     const collected = this.#collect()
     return {
-      alerts: collected.alerts.map((alert) => ({ ...alert, mutedUntil: this.#mutedUntil(alert) })),
+      alerts: wordedForPerson(collected.alerts, this.#o.directory, caller).map((alert) => ({
+        ...alert,
+        mutedUntil: this.#mutedUntil(alert),
+      })),
       unknownNodes: collected.unknownNodes,
       approvals: pendingApprovals(this.#o, caller),
     }

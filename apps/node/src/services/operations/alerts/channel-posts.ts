@@ -1,6 +1,7 @@
 import { type AlertRule, isFacilityAlert } from '@holdfast/api/contract/alerts'
 import { textFields } from '@holdfast/api/contract/node-text'
-import type { ChannelRecord, PersonRecord } from '../../../state/directory.ts'
+import { revealed, seenIn } from '../../../state/concealed-names.ts'
+import type { ChannelRecord, Directory, PersonRecord } from '../../../state/directory.ts'
 import { formerKeyOfAlert } from '../../../upgrade/alarm-keys.ts'
 import { isActive, type NodeFault, type NodeFaults } from '../../alarms/intake/node-faults.ts'
 import type { OpenAlert } from './collector.ts'
@@ -9,6 +10,7 @@ import type { Notification } from './notification.ts'
 const idPrefix = 'alert-'
 
 export interface ChannelPostsOptions {
+  directory: Directory
   faults: NodeFaults
 }
 
@@ -26,8 +28,9 @@ export class ChannelPosts {
   }
 
   async post(poster: Poster, { ackWithinMs }: AlertRule, notification: Notification): Promise<void> {
-    const { faults } = this.#o
-    const { id, text, isSevere, event } = notification
+    const { faults, directory } = this.#o
+    const { id, isSevere, event } = notification
+    const text = revealed(notification.text, directory, seenIn(directory, poster.channel))
     const ack = ackWithinMs ? ({ withinMs: ackWithinMs, from: 'any' } as const) : undefined
     if (ack && event === undefined)
       return await faults.post(poster, idPrefix + id, { ...textFields(text), priority: 'urgent', ack })

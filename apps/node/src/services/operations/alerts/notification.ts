@@ -58,10 +58,13 @@ function paragraph(event: AlertEvent): NodeText {
   return joinTexts([asLine(heading(event)), body], '\n')
 }
 
-/** Alerts with the same message are listed once. */
+/** Equal messages may conceal different names. */
+const wordingKey = (alert: OpenAlert): string => JSON.stringify(textOf(alert))
+
+/** Alerts with the same text are listed once. */
 function paragraphs(event: AlertEvent): NodeText[] {
-  const others = new Map(event.listed?.map((alert) => [alert.message, alert]))
-  others.delete(event.alert.message)
+  const others = new Map(event.listed?.map((alert) => [wordingKey(alert), alert]))
+  others.delete(wordingKey(event.alert))
   const shown = [...others.values()].slice(0, maxListed).map((alert) => paragraph({ kind: 'open', alert }))
   return [paragraph(event), ...shown, ...(others.size > maxListed ? [moreText] : [])]
 }

@@ -9,7 +9,6 @@ import type { Clock } from '../../../platform/clock.ts'
 import { wording } from '../../../platform/texts.ts'
 import { withChanges } from '../../../state/alert-settings.ts'
 import { may } from '../../../state/conversation.ts'
-import type { Directory } from '../../../state/directory.ts'
 import { ringingChannel } from '../../../state/site-alert-rules.ts'
 import { withSummary } from './alert-relations.ts'
 import { withinLimits, withoutErasedNames } from './alert-texts.ts'
@@ -20,7 +19,6 @@ import { RuleNotifier } from './notifier.ts'
 import { UnrecordedStore } from './unrecorded-store.ts'
 
 export interface SiteNotifierOptions extends ChannelPostsOptions {
-  directory: Directory
   alerts: Pick<Alerts, 'list' | 'raise' | 'clear'>
   clock: Pick<Clock, 'now' | 'monotonic'>
   values: Pick<NodeValues, 'read' | 'note'>

@@ -17,6 +17,8 @@ import type { Host } from '../../../data/host.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import { Job } from '../../../platform/jobs/job.ts'
+import { wordedForPerson } from '../../../state/concealed-names.ts'
+import type { Directory } from '../../../state/directory.ts'
 import type { Overview } from '../overview/overview.ts'
 import { ChartStore } from './chart-store.ts'
 import { readDiskHealth } from './disk-health.ts'
@@ -27,6 +29,7 @@ const saveMs = 60_000
 
 export interface NodeStatusOptions extends Pick<Host, 'folder' | 'disk' | 'logger'> {
   config: Pick<Config, 'backupDir'>
+  directory: Directory
   standing: Standing
   overview: Overview
   nodeCalls: NodeCalls
@@ -58,7 +61,14 @@ export class NodeStatus implements Part {
     const get = nodeCalls.handle(getCall, () => this.view())
     const charts = nodeCalls.handle(chartsCall, ({ range }) => this.charts(range))
     this.api = {
-      nodeStatus: { get: ({ node }) => get(node, {}), charts: ({ node, range }) => charts(node, { range }) },
+      nodeStatus: {
+        get: async ({ node }, caller) => {
+          const view = await get(node, {})
+          const alerts = wordedForPerson(view.status.alerts, options.directory, caller)
+          return { ...view, status: { ...view.status, alerts } }
+        },
+        charts: ({ node, range }) => charts(node, { range }),
+      },
     }
   }
 

@@ -1,6 +1,7 @@
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
+import type { Caller } from '@holdfast/api/contract/calls'
 import { hostOf } from '@holdfast/api/contract/domain'
 import type { LocalApi } from '@holdfast/api/contract/local'
 import type { CurrentStatus, LiveSample, StatusView } from '@holdfast/api/contract/overview'
@@ -11,7 +12,7 @@ import { ownUrls } from '../../../data/own-names.ts'
 import type { Part, Parts } from '../../../data/part.ts'
 import { coreLinkState, type Standing } from '../../../data/standing.ts'
 import type { Log } from '../../../log/log.ts'
-import { httpsUrl } from '../../../platform/addresses.ts'
+import { httpsUrl, isLoopbackHost, listensOn } from '../../../platform/addresses.ts'
 import type { Alerts } from '../../../platform/alerts.ts'
 import type { Clock } from '../../../platform/clock.ts'
 import { diskEncryption } from '../../../platform/disk-encryption.ts'
@@ -19,6 +20,7 @@ import { Job } from '../../../platform/jobs/job.ts'
 import type { Metrics } from '../../../platform/metrics.ts'
 import { version } from '../../../platform/version.ts'
 import type { Searcher } from '../../../reader/searcher.ts'
+import { wordedFor, wordedForPerson } from '../../../state/concealed-names.ts'
 import type { Directory } from '../../../state/directory.ts'
 import { sharedAddressOf } from '../../../state/shared-address.ts'
 import { ownSiteName, sharedSiteNames } from '../../../state/site-names.ts'
@@ -36,7 +38,7 @@ const historySamples = 300
 
 export interface OverviewOptions {
   folder: DataFolder
-  config: Pick<Config, 'publicNames' | 'publicPort'>
+  config: Pick<Config, 'host' | 'publicNames' | 'publicPort'>
   httpsPort: () => number
   parts: Pick<Parts, 'status'>
   standing: Pick<Standing, 'mode' | 'remoteCore' | 'confirmations'>
@@ -95,7 +97,10 @@ export class Overview {
     const { folder, config, directory } = this.o
     const port = config.publicPort || this.o.httpsPort()
     const domain = directory.settings.get('domain')
-    const named = domain === null ? [] : [httpsUrl(hostOf(folder.identity.nodeName, domain), port)]
+    // The facility's own DNS answers with the machine's LAN addresses.
+    const isOnLan = !isLoopbackHost(config.host)
+    const named =
+      domain === null || !isOnLan ? [] : [httpsUrl(hostOf(folder.identity.nodeName, domain), port)]
     const shared = sharedAddressOf(directory)
     const own = ownSiteName(directory, { id: folder.identity.nodeId, name: folder.identity.nodeName })
     return [
@@ -103,12 +108,13 @@ export class Overview {
       ...[...sharedSiteNames(directory), ...(own ? [own] : [])]
         .map((name) => httpsUrl(name, port))
         .filter((url) => !named.includes(url)),
-      ...(shared ? [httpsUrl(shared.address, port)] : []),
-      ...ownUrls(config.publicNames, port),
+      ...(shared && listensOn(config.host, shared.address) ? [httpsUrl(shared.address, port)] : []),
+      ...ownUrls(config, this.o.httpsPort()),
     ]
   }
 
-  async status(): Promise<StatusView> {
+  /** @param caller absent if another node asks, which words the alerts for its own caller */
+  async status(caller?: Caller): Promise<StatusView> {
     const { folder, directory, searcher, log, clock, alerts, standing } = this.o
     const { mode, remoteCore } = standing
     const stats = await searcher.ask('stats', null)
@@ -141,7 +147,7 @@ export class Overview {
       searchLag: stats.searchLag,
       addresses: this.urls(),
       certificateExpiresAt: validity(folder.trust.node.certificate).until,
-      alerts: alerts.list(),
+      alerts: caller ? wordedForPerson(alerts.list(), directory, caller) : alerts.list(),
       pace: this.pace.latest,
       ...(remoteCore !== null && { home: coreLinkState(remoteCore.state) }),
       sample: this.latest,
@@ -149,11 +155,11 @@ export class Overview {
     }
   }
 
-  current(): CurrentStatus {
-    const { folder, alerts } = this.o
+  current(caller: Caller): CurrentStatus {
+    const { folder, alerts, directory } = this.o
     return {
       nodeName: folder.identity.nodeName,
-      alerts: alerts.list(),
+      alerts: wordedForPerson(alerts.list(), directory, caller),
       peopleOnline: this.latest.peopleOnline,
     }
   }
@@ -205,9 +211,11 @@ export const overviewPart = ({ overview, db }: { overview: Overview } & Pick<Aut
 export const alertsHere = ({
   folder,
   alerts,
-}: Pick<Authority, 'folder' | 'alerts'>): Pick<LocalApi, 'alerts'> => ({
+  directory,
+}: Pick<Authority, 'folder' | 'alerts' | 'directory'>): Pick<LocalApi, 'alerts'> => ({
   alerts: ({ proof }) => {
     if (!takeProof(folder.path, proof)) throw notRoot()
-    return alerts.list()
+    // Root can read the database, and so any name.
+    return alerts.list().map((alert) => wordedFor(alert, directory, () => true))
   },
 })

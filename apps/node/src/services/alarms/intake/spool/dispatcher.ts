@@ -7,6 +7,7 @@ import type { Standing } from '../../../../data/standing.ts'
 import { readOnlyAdvice } from '../../../../log/etcd/why-read-only.ts'
 import type { Clock } from '../../../../platform/clock.ts'
 import { errorText } from '../../../../platform/texts.ts'
+import { unknownChannelValue } from '../../../../state/concealed-names.ts'
 import type { Directory, PersonRecord } from '../../../../state/directory.ts'
 import type { Budgets } from '../../../messaging/budgets/budgets.ts'
 import type { Enclosure, SpooledAlarm } from '../alarm.ts'
@@ -286,9 +287,9 @@ export class Dispatcher {
 
 function unreplicatedCause(channels: readonly string[]): NodeText | null {
   if (channels.length === 0) return null
-  const names = channels.slice(0, dispatchLimits.namesPerAlert)
+  const names = channels.slice(0, dispatchLimits.namesPerAlert).map(unknownChannelValue)
   if (names.length < channels.length) names.push('…')
-  return msg`It was not posted in ${names.join(', ')}, which this edge node does not replicate. Point the device at a core node, or assign only replicated channels to its program.`
+  return msg`It was not posted in ${joinTexts(names, ', ')}, which this edge node does not replicate. Point the device at a core node, or assign only replicated channels to its program.`
 }
 
 /** A read-only node's error ends with advice for chat users, which is wrong in an alert that outlasts the outage, and for a spooled message. */

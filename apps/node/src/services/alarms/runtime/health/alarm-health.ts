@@ -14,6 +14,7 @@ import type { Clock } from '../../../../platform/clock.ts'
 import { AlarmRows } from '../../../../state/alarms/alarm-rows.ts'
 import { ringsOnce } from '../../../../state/alarms/alarm-states.ts'
 import { accessTo, mayManage } from '../../../../state/alarms/alarm-view.ts'
+import { seenBy } from '../../../../state/concealed-names.ts'
 import { may, mayRead } from '../../../../state/conversation.ts'
 import { isServedAt, sitesOf } from '../../../../state/edge-scope.ts'
 import { postingChannels } from '../../../../state/program-channels.ts'
@@ -130,9 +131,8 @@ export class AlarmHealth implements AlarmHealthApi {
     const { directory } = this.#o
     const channel = directory.channelsByNo.get(alarm.channelNo)
     const isReadable = accessTo(directory, alarm, personNo, () => recipients.has(personNo)) !== null
-    const isReader = allowed('channels.get', role) && mayRead(channel, personNo)
     const isChannel = channel !== undefined && channel.kind !== 'direct'
-    const isNamed = isReader || (isChannel && allowed('channels.listAll', role))
+    const isNamed = channel !== undefined && seenBy({ no: personNo, role })(channel)
     return {
       channel: isNamed && isChannel ? { id: channel.id, name: channel.name ?? '' } : null,
       senderName: isNamed ? (directory.peopleByNo.get(alarm.senderNo)?.displayName ?? '') : null,
