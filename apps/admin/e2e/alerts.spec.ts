@@ -1,11 +1,12 @@
-import { signIn } from './calls.ts'
+import { addPerson, mutate, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { startNode } from './node.ts'
 
-test('an owner finds an alert behind the bell, mutes it, and adds a mail rule', async ({
+test('an owner finds an alert behind the bell, mutes it, adds a mail rule, and takes over the relay of an operator who leaves', async ({
   page,
   context,
   request,
+  playwright,
 }) => {
   await using node = await startNode()
   // A scrape without a token raises an alert.
@@ -46,4 +47,24 @@ test('an owner finds an alert behind the bell, mutes it, and adds a mail rule', 
   await dialog.getByRole('button', { name: 'Save' }).click()
   await expect(page.getByRole('row', { name: /On call/ })).toContainText('ops@site')
   await expectAccessible(page)
+
+  const operator = await addPerson(node, { role: 'operator', displayName: 'Otto' })
+  const login = { name: operator.name, password: operator.password, cookie: true }
+  await using calls = await playwright.request.newContext({ ignoreHTTPSErrors: true })
+  await mutate(calls, node, 'auth.login', login)
+  await mutate(calls, node, 'ownership.takeOver', { ids: ['mail-relay'] })
+  await page.goto(`${node.url}/people`)
+  await page.getByRole('row', { name: /Otto/ }).getByRole('button').last().click()
+  await page.getByRole('menuitem', { name: 'Suspend…' }).click()
+  await expect(dialog).toContainText('Mail relay stops sending data.')
+  await dialog.getByRole('button', { name: 'Suspend' }).click()
+  await expect(dialog).toBeHidden()
+  await page.goto(`${node.url}/alerts`)
+  await page.getByRole('link', { name: 'Open ownership' }).click()
+  const relay = page.getByRole('row', { name: /Mail relay/ })
+  await expect(relay).toContainText('Paused')
+  await expectAccessible(page)
+  await relay.getByRole('button', { name: 'Take over' }).click()
+  await dialog.getByRole('button', { name: 'Take over' }).click()
+  await expect(relay).not.toContainText('Otto')
 })

@@ -35,7 +35,7 @@ export const paths = {
   ownNode: (tab: string) => `/nodes?tab=${tab}`,
   /** The token is in the fragment, which browsers send neither to the node nor in a Referer. */
   confirmNetwork: (token: string) => `/confirm-network#${token}`,
-  alerts: (tab?: 'notifications') => (tab === undefined ? '/alerts' : `/alerts?tab=${tab}`),
+  alerts: (tab?: 'notifications' | 'ownership') => (tab === undefined ? '/alerts' : `/alerts?tab=${tab}`),
   /** Singular, because the node serves backup files below `/backups/`. */
   backups: () => '/backup',
   updates: () => '/updates',

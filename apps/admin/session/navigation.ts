@@ -98,6 +98,7 @@ export function actionOfPage(address: string): Action | null {
   const tab = new URLSearchParams(search).get('tab')
   const section = path === paths.settings() ? settingsTabs.find((each) => each === tab) : undefined
   if (section !== undefined) return settingsActions[section]
+  if (address === paths.alerts('ownership')) return 'ownership.list'
   return groups.flatMap((group) => group.entries).find((entry) => entry.path === path)?.action ?? null
 }
 

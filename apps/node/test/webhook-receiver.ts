@@ -7,7 +7,7 @@ import { onTestFinished } from 'vitest'
 import type { TestNode } from './harness.ts'
 
 /** Adds an outgoing webhook to the channels. @returns its requests, which grow until the test ends */
-export async function receiveWebhook(node: TestNode, channels: string[]) {
+export async function receiveWebhook(node: TestNode, channels: string[], by = node.owner) {
   const requests: { key: unknown; entry: Entry; text: string }[] = []
   const server = createServer(async (request, response) => {
     const { entry, text } = (await json(request)) as { entry: Entry; text: string }
@@ -17,7 +17,7 @@ export async function receiveWebhook(node: TestNode, channels: string[]) {
   onTestFinished(() => server.close().closeAllConnections())
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo
-  await node.owner.api.tokens.create.mutate({
+  await by.api.tokens.create.mutate({
     name: `hook${port}`,
     channels,
     can: ['read'],

@@ -23,6 +23,10 @@ export const accountActions: Record<string, ActionWords> = {
     title: t`Token rotated`,
     meaning: t`The new token has the same permissions. Previous tokens stay valid until the time shown in the details.`,
   },
+  'ownership.taken-over': {
+    title: t`Ownership taken over`,
+    meaning: t`The program, delivery rule or outgoing connection has a new owner. If it was paused, it sends data again.`,
+  },
   'token.ca-changed': {
     title: t`Webhook CA changed`,
     meaning: t`The outgoing webhook trusts the listed certificates in addition to the default CAs.`,

@@ -199,6 +199,10 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
     summary: 'add and configure sources of alarms, and set the rules by which they ring',
     load: async () => (await import('./equipment/equipment.ts')).equipmentCommand(),
   },
+  ownership: {
+    summary: 'list and take over the programs, rules and connections of staff who leave',
+    load: async () => (await import('./people/ownership.ts')).ownershipCommand(),
+  },
   grant: {
     summary: 'approve privileged operations for scripts',
     load: async () => (await import('./people/grant.ts')).grantCommand(),

@@ -5,6 +5,7 @@ import { operations } from '@holdfast/api/contract/operations'
 import type { ErrorBoundary } from '../platform/error-boundary.ts'
 import type { Heartbeats } from '../services/alarms/heartbeats/heartbeats.ts'
 import type { SecurityEvents } from '../services/audit/security-events.ts'
+import { abilitiesOf } from '../state/abilities.ts'
 import type { Directory } from '../state/directory.ts'
 import type { Connection } from './connection.ts'
 import { checkFrame, type Fault, type Frames, frameId } from './frames.ts'
@@ -56,8 +57,9 @@ export class ClientFrames {
     if (person?.can && frame.t in operations) this.o.heartbeats.heard(person.id, connection.remote)
     const action = actions[frame.t]
     // A connection is opened only by people whose password is their own; see SessionGuard.authenticateSocket.
+    const can = person && abilitiesOf(person)
     const refusal =
-      refusalOf(action, person ? { role: person.role, ...(person.can && { can: person.can }) } : null) ??
+      refusalOf(action, person ? { role: person.role, ...(can && { can }) } : null) ??
       (connection.isOffline ? refusalOf(action, { role: 'member' }) : null)
     if (refusal === null) return
     if (!person) throw new HoldfastError('unauthenticated', 'Send an auth frame first.')

@@ -1,6 +1,6 @@
 import type { ServerFrame } from '@holdfast/api/contract/frames'
 import { limits } from '@holdfast/api/contract/limits'
-import type { Role } from '@holdfast/api/contract/policy'
+import type { Ability, Role } from '@holdfast/api/contract/policy'
 import type { WebSocket } from 'ws'
 import { takeUpTo } from '../platform/socket-payload.ts'
 import type { SoundProbe } from './sound-probe.ts'
@@ -49,6 +49,7 @@ export class Connection {
   groups: string[] = []
   /** What the person was when the connection was admitted. */
   role: Role = 'member'
+  can: readonly Ability[] | undefined
   /** Its session was opened at this edge node during an outage. */
   isOffline = false
   /** Whether it gets what is written in the person's channels; an auditor does not, nor a program that may only post. */

@@ -72,7 +72,7 @@ export function checkFrame(value: unknown): ClientFrame | Fault {
 export const takesPart = (role: Role): boolean => allowed('frame.sync', role)
 
 /** Whether what is written in the person's channels is sent to them. */
-export const listens = (person: Pick<PersonRecord, 'role' | 'can'>): boolean =>
+export const listens = (person: Pick<PersonRecord, 'role' | 'can' | 'isPaused'>): boolean =>
   takesPart(person.role) && !readsNothing(person)
 
 /** The id by which the client knows its frame, if it has a sane one. */

@@ -81,6 +81,7 @@ export class SessionFrames {
       connection.hasPreviews = frame.previews === true
       connection.kinds = knownKinds(frame.kinds)
       connection.role = caller.role
+      connection.can = caller.can
       connection.isOffline = caller.accountRole !== undefined
       connection.edge = directory.edgeOf(connection.meta.remote)?.no
       connection.listens = listens(person)

@@ -1,5 +1,11 @@
-/** The rows of `alertCodes` for incoming and outgoing webhooks. */
+/** The rows of `alertCodes` for incoming and outgoing webhooks, and for their owners. */
 export const webhookAlertCodes = [
+  {
+    codes: ['needs-owner:ID'],
+    cause:
+      'A person who was suspended, demoted or erased [owns](../operating/ownership.md) programs, delivery rules or outgoing connections. An alert if any of them is paused, otherwise a warning.',
+    action: 'Take over or remove each of them.',
+  },
   {
     codes: ['webhook-backlog-lost:NAME'],
     cause: 'Retention deleted messages that an outgoing webhook had not delivered.',

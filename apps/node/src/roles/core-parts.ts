@@ -34,6 +34,8 @@ import { identitiesPart } from '../services/identity/identities/identities-part.
 import { ldapPart } from '../services/identity/ldap/ldap-part.ts'
 import { ldapSyncPart } from '../services/identity/ldap-sync/ldap-sync-part.ts'
 import { oidcPart } from '../services/identity/oidc/oidc-part.ts'
+import { OwnershipService } from '../services/identity/ownership/ownership.ts'
+import { ownershipAlertsPart } from '../services/identity/ownership/ownership-alerts.ts'
 import { peoplePart } from '../services/identity/people/people.ts'
 import { ChannelsService } from '../services/messaging/channels/channels.ts'
 import { importsPart } from '../services/messaging/imports/imports-part.ts'
@@ -111,6 +113,8 @@ export function coreParts(
     new TokensService(shared),
     new Outgoing({ ...shared, leads: () => shared.leads() && !isRestoreDrill(shared.directory) }),
     programAlertsPart(shared),
+    new OwnershipService(shared),
+    ownershipAlertsPart(shared),
     repairsPart(shared),
     new GrantsService(shared),
     new NoticesService(core),

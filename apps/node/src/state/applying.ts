@@ -35,8 +35,8 @@ export class Applying {
   auditHash: Buffer = Buffer.alloc(32)
   /** Entries that were ever stored. */
   entryCount = 0
-  /** Set during a control command. It is told of each change before the directory has it. */
-  observer: { beforeChange(kind: RecordKind, id: string, members?: readonly string[]): void } | null = null
+  /** Set during a control command. They are told of each change before the directory has it. */
+  observers: { beforeChange(kind: RecordKind, id: string, members?: readonly string[]): void }[] = []
   /** Channels written to whose head only memory knows yet, each with the effect that gathers its newest entries. */
   private readonly open = new Map<number, { channel: ChannelRecord; effect: EntriesEffect }>()
 
@@ -61,7 +61,7 @@ export class Applying {
   changed(kind: RecordKind, id: string, members?: readonly string[]): void {
     // The record is read from its row, which must not be older than memory.
     this.storeHeads()
-    this.observer?.beforeChange(kind, id, members)
+    for (const observer of this.observers) observer.beforeChange(kind, id, members)
     this.directory.refresh(kind, id, members)
     this.effects.push({ e: 'changed', kind, id, ...(members && { members }) })
   }

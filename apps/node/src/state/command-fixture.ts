@@ -83,6 +83,7 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
   'person.eraseAndKeepName': byId(personId),
   'person.resumeBuiltIn': fc.constant({}),
   'channel.reviewMemberships': fc.constant({}),
+  'ownership.record': fc.constant({}),
   'person.scrubErased': fc.constant({}),
   'person.endSessions': byId(personId),
   'person.setPassword': fc.record({

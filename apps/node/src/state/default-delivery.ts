@@ -7,6 +7,7 @@ import type { Alert } from '@holdfast/api/contract/overview'
 import { askedMembers } from './alarms/alarm-access.ts'
 import { may } from './conversation.ts'
 import type { Directory, PersonRecord } from './directory.ts'
+import { isRulePaused } from './ownership.ts'
 
 const idPrefix = 'default-'
 
@@ -53,11 +54,16 @@ function ringsSomeone(directory: Directory, { target, ackWithinMs }: AlertRule):
   return channel.members.keys().some(askedMembers(directory, channel.no).has)
 }
 
-/** The levels that the default delivery sends now: those for which no rule rings anyone. */
+/**
+ * The levels that the default delivery sends now: those for which no rule rings anyone. Staff switch it off because they rely on
+ * their rules, so it also stands in while one of those is paused.
+ */
 export function defaultLevels(directory: Directory): Alert['level'][] {
   const { settings } = directory
-  if (settings.get('alerts.defaultOff')) return []
-  const ringing = settings.get('alerts.config').rules.filter((rule) => ringsSomeone(directory, rule))
+  const { rules } = settings.get('alerts.config')
+  const running = rules.filter((rule) => !isRulePaused(directory, rule))
+  if (settings.get('alerts.defaultOff') && running.length === rules.length) return []
+  const ringing = running.filter((rule) => ringsSomeone(directory, rule))
   return (['warning', 'alert'] as const).filter((level) =>
     ringing.every(({ minLevel }) => severity(level) < severity(minLevel)),
   )

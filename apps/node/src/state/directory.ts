@@ -9,6 +9,7 @@ import { prepared, type Row } from '@holdfast/db'
 import type Database from 'better-sqlite3'
 import { IndexedMap } from '../platform/indexed-map.ts'
 import { addressesOf } from '../platform/networks.ts'
+import { abilitiesOf } from './abilities.ts'
 import { byCategory, byPerson } from './directory-indexes.ts'
 import { select, selectMembers } from './directory-queries.ts'
 import type { RecordKind } from './effects.ts'
@@ -27,6 +28,8 @@ export interface PersonRecord
   factors: readonly FactorKind[]
   /** A program: what it may do with its tokens, which are its sessions. Null: it signs in as people do. */
   can: readonly Ability[] | null
+  /** A program that may not read until it has a new owner. */
+  isPaused?: true
   /** Networks from which its tokens are good; empty: all. */
   networks: readonly string[]
   /** At most one per provider; empty for a local account. */
@@ -374,6 +377,7 @@ export class Directory {
       factors: JSON.parse(row.factors) as FactorKind[],
       can: row.can === null ? null : (words(row.can) as Ability[]),
       networks: words(row.networks),
+      ...(row.can !== null && this.settings.get('programs.paused').includes(row.id) && { isPaused: true }),
       identities: JSON.parse(row.identities) as IdentityRecord[],
     }
     for (const { provider, subject } of person.identities)
@@ -477,5 +481,5 @@ export const isBarred = (person: Pick<PersonRecord, 'status' | 'role'> | undefin
   person?.status !== 'active' || !allowed('frame.sync', person.role)
 
 /** A program without the ability `read` gets no entry, also of channels that it is in. */
-export const readsNothing = (person: Pick<PersonRecord, 'can'> | undefined): boolean =>
-  person?.can?.includes('read') === false
+export const readsNothing = (person: Pick<PersonRecord, 'can' | 'isPaused'> | undefined): boolean =>
+  person !== undefined && abilitiesOf(person)?.includes('read') === false

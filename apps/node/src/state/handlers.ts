@@ -30,6 +30,7 @@ import { lostChangeHandlers } from './apply/lost-changes.ts'
 import { messageHandlers } from './apply/messages.ts'
 import { noticeHandlers } from './apply/notices.ts'
 import { oidcHandlers } from './apply/oidc.ts'
+import { ownershipHandlers } from './apply/ownership.ts'
 import { pagerHandlers } from './apply/pagers.ts'
 import { passwordChangeHandlers } from './apply/password-change.ts'
 import { personHandlers } from './apply/people.ts'
@@ -63,6 +64,7 @@ const table = {
   ...importHandlers,
   ...grantHandlers,
   ...tokenHandlers,
+  ...ownershipHandlers,
   ...sourceRuleHandlers,
   ...authHandlers,
   ...noticeHandlers,

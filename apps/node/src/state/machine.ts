@@ -7,6 +7,7 @@ import Database from 'better-sqlite3'
 import { latestTime } from './agreed-time.ts'
 import { applyReceipts } from './apply/messages.ts'
 import { applyOperation } from './apply/operations.ts'
+import { OwnershipGuard } from './apply/ownership.ts'
 import { applySeen } from './apply/presence.ts'
 import { SourceGuard } from './apply/source-guard.ts'
 import { Applying, type Handlers } from './applying.ts'
@@ -271,12 +272,14 @@ export class StateMachine {
     const { applying } = this
     const resetMemory = applying.savepoint()
     const guard = new SourceGuard(applying)
-    applying.observer = guard
+    const ownership = new OwnershipGuard(applying)
+    applying.observers = [guard, ownership]
     this.db.exec('SAVEPOINT control')
     try {
       admitProposer(this.directory, { name, by: handler.by }, actor)
       const value = handler.apply(applying, payload, actor)
       guard.settle(actor)
+      ownership.settle()
       this.db.exec('RELEASE control')
       return { value: value ?? null }
     } catch (error) {
@@ -288,7 +291,7 @@ export class StateMachine {
       const why = error instanceof Error ? error.message : String(error)
       return { refused: ['internal', `The command ${name} is malformed: ${why}`] }
     } finally {
-      applying.observer = null
+      applying.observers = []
     }
   }
 

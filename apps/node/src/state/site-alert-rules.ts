@@ -2,6 +2,7 @@
 import { type AlertRule, alertLimits } from '@holdfast/api/contract/alerts'
 import { defaultLevels, defaultRules, deliveryRules } from './default-delivery.ts'
 import type { ChannelRecord, Directory } from './directory.ts'
+import { isRulePaused } from './ownership.ts'
 import type { SettingValue } from './settings/table.ts'
 
 /** Undefined for a rule that does not ring. */
@@ -32,7 +33,7 @@ export function siteAlertRules(
   const rules = [...saved, ...derived]
     .filter((rule) => {
       const channel = ringingChannel(directory, rule)
-      return channel !== undefined && serves(channel)
+      return channel !== undefined && serves(channel) && !isRulePaused(directory, rule)
     })
     .slice(0, alertLimits.rules)
   if (node === undefined || senderId === null || rules.length === 0) return null

@@ -85,5 +85,8 @@ export const tokenPayloads = {
     program,
     user: fc.constantFrom(null, { view: { name: 'ups', auth: 'sha', priv: null }, sealed: 'sealed' }),
   }),
+  'ownership.takeOver': fc.record({
+    ids: fc.array(fc.oneof(program, fc.constantFrom('mail-relay', 'audit-forwarding')), { maxLength: 2 }),
+  }),
   'token.revoke': fc.record({ program, token: id }, { requiredKeys: ['program'] }),
 }

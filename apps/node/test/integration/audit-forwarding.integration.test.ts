@@ -42,6 +42,17 @@ test('events survive a killed rsyslogd and a node restart', async () => {
     { server: rsyslog.server, failure: null },
   ])
 
+  const officer = await node.newPerson({ role: 'security' })
+  await officer.api.ownership.takeOver.mutate({ ids: ['audit-forwarding'] })
+  await api().people.suspend.mutate({ id: officer.id })
+  await api().people.add.mutate({ name: 'during-the-pause' })
+  await eventually('the pause is reported', async () =>
+    (await api().alerts.list.query()).alerts.some(({ code }) => code.startsWith('needs-owner')),
+  )
+  expect(rsyslog.lines().join()).not.toContain('during-the-pause')
+  await api().ownership.takeOver.mutate({ ids: ['audit-forwarding'] })
+  await eventually('the backlog arrives', async () => rsyslog.lines().join().includes('during-the-pause'))
+
   const untrusted = await run.result('audit', 'forward', 'test', '--ca', serverCertificate().caFile, '--json')
   expect([untrusted.code, JSON.parse(untrusted.out).problem.code]).toEqual([1, 'unknown-ca'])
   const { server } = await startRsyslog(-1)

@@ -129,6 +129,16 @@ test.each(['smb', 'sftp'] as const)('%s: copies survive a full and an unreachabl
   const audit = await changes()
   expect(audit).toHaveLength(earlierChanges + 1)
   expect(JSON.stringify([audit, saved]) + node.log).not.toContain('%word')
+
+  if (kind === 'smb') return
+  const operator = await node.newPerson({ role: 'operator' })
+  await operator.api.ownership.takeOver.mutate({ ids: ['backup-target'] })
+  await api.people.suspend.mutate({ id: operator.id })
+  const third = await backUp(node)
+  expect(await api.backupTarget.retry.mutate()).toMatchObject({ isPaused: true, copying: null })
+  expect(readdirSync(place)).not.toContain(third.file)
+  await api.ownership.takeOver.mutate({ ids: ['backup-target'] })
+  await copied(node, third.file)
 })
 
 test('an edge node receives a copy that can be restored', async () => {

@@ -1,9 +1,11 @@
 /** The alerts of all nodes, pending approvals, and the rules that send notifications. */
+
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
 import { idSchema, lineSchema } from './names.ts'
 import { ackRequestSchema } from './operations.ts'
 import type { Alert } from './overview.ts'
+import type { Owned } from './ownership.ts'
 import { pushCaSchema } from './tokens.ts'
 
 export const alertLimits = {
@@ -48,6 +50,7 @@ const facilityCodes: ReadonlySet<string> = new Set([
   'duty-unreachable',
   'escalation-empty',
   'group-leftovers',
+  'needs-owner',
   'program-unassigned',
   'subscriptions-closed',
   'restore-drill',
@@ -167,7 +170,7 @@ export const mailRelaySet = versioned.extend({
 })
 export type MailRelaySet = z.infer<typeof mailRelaySet>
 
-export interface AlertRuleView extends Omit<AlertRule, 'target'> {
+export interface AlertRuleView extends Omit<AlertRule, 'target'>, Owned {
   target:
     | { kind: 'mail'; to: string[] }
     /** `channel` is null if the caller is not a member. */

@@ -1,7 +1,9 @@
 /** Forwarding of audit events to the site's log server. */
+
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
 import { optionalNodeText } from './node-text-schema.ts'
+import type { Owned } from './ownership.ts'
 import { pushCaSchema } from './tokens.ts'
 
 /** RFC 5425, section 4.1. */
@@ -62,7 +64,7 @@ export const forwardingFailure = logServerProblemSchema.extend({
 })
 export type ForwardingFailure = z.infer<typeof forwardingFailure>
 
-export interface AuditForwardingStatus {
+export interface AuditForwardingStatus extends Owned {
   version: number
   /** Null: forwarding is off. */
   server: LogServer | null

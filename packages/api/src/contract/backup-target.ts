@@ -1,7 +1,9 @@
 /** The backup target: a server or another node that receives a copy of each backup. */
+
 import * as z from 'zod'
 import { type Caller, reference } from './calls.ts'
 import type { NodeText } from './node-text.ts'
+import type { Owned } from './ownership.ts'
 import type { HasTexts } from './text-fields.ts'
 
 export const defaultTargetPorts = { smb: 445, sftp: 22 } as const
@@ -78,7 +80,7 @@ export const backupTargetSetInput = z.object({
 })
 export type BackupTargetSetInput = z.output<typeof backupTargetSetInput>
 
-export interface BackupTargetStatus extends HasTexts {
+export interface BackupTargetStatus extends HasTexts, Owned {
   target: BackupTarget | null
   version: number
   /** The other nodes of the facility, by name. */

@@ -37,6 +37,8 @@ export const features = {
   rungSources: '0.6.0',
   /** Lost changes are recorded and their withdrawals applied again; a restart's audit event can have `requestedAt`. */
   lostChanges: '0.6.0',
+  /** Programs, delivery rules and outgoing connections have an owner, and pause when that person loses the right to them. */
+  ownership: '0.6.0',
   /** Imports and update bundles are uploaded with tus. */
   tusUploads: '0.6.0',
   /** An unread thread has `since`, can be read in part, and follows a mention or a last file that is removed. */

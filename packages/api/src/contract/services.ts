@@ -41,6 +41,7 @@ import type { NoticesApi } from './notices.ts'
 import type { OfflineSignInApi } from './offline-sign-in.ts'
 import type { OidcApi } from './oidc.ts'
 import type { OverviewApi } from './overview.ts'
+import type { OwnershipApi } from './ownership.ts'
 import type { PagersApi } from './pagers.ts'
 import type { PeopleApi } from './people.ts'
 import type { PresenceApi } from './presence.ts'
@@ -98,6 +99,7 @@ export interface Services {
   imports: ImportsApi
   profiles: ProfilesApi
   tokens: TokensApi
+  ownership: OwnershipApi
   equipment: EquipmentApi
   groups: GroupsApi
   channels: ChannelsApi

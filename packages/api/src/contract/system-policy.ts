@@ -1,5 +1,5 @@
 /** The rows of the policy table for nodes, alerts, backup targets and audit forwarding. */
-import type { Role, Rule } from './policy-rule.ts'
+import { type Role, type Rule, staff } from './policy-rule.ts'
 
 /** Roles that configure nodes. */
 export const nodeAdmins: readonly Role[] = ['owner', 'operator', 'installer']
@@ -49,6 +49,10 @@ export const systemPolicy = {
   'backupTarget.retry': { who: ['owner', 'operator'], result: 'runs' },
   'backupTarget.sshKey': { who: ['owner', 'operator'], result: 'runs' },
   'backupTarget.replaceSshKey': { who: ['owner', 'operator'], result: 'erases' },
+  // Ownership.
+  'ownership.list': { who: staff, result: 'shows' },
+  // Each resource also needs the right to set it up. A token works again, and a backup target is pruned again.
+  'ownership.takeOver': { who: alertAdmins, result: 'erases' },
   // Audit forwarding.
   'auditForwarding.status': { who: ['owner', 'security', 'auditor'], result: 'shows' },
   'auditForwarding.test': { who: ['owner', 'security'], result: 'runs' },

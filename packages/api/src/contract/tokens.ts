@@ -8,6 +8,7 @@ import { limits } from './limits.ts'
 import { displayNameSchema, idSchema, nameSchema, type Priority, prioritySchema } from './names.ts'
 import { networkSchema } from './networks.ts'
 import { ackRequestSchema } from './operations.ts'
+import type { Owned } from './ownership.ts'
 import { type Ability, abilities } from './policy.ts'
 import { type SnmpUserView, snmpUser } from './snmp-users.ts'
 import { sourceSettings } from './source-rules.ts'
@@ -140,7 +141,7 @@ export interface TokenView {
 }
 
 /** An account that comes in with tokens alone. */
-export interface ProgramView {
+export interface ProgramView extends Owned {
   id: string
   name: string
   displayName: string

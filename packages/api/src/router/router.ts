@@ -35,6 +35,7 @@ import { notices } from './notices.ts'
 import { offlineSignIn } from './offline-sign-in.ts'
 import { oidc } from './oidc.ts'
 import { overview } from './overview.ts'
+import { ownership } from './ownership.ts'
 import { pagers } from './pagers.ts'
 import { people } from './people.ts'
 import { presence } from './presence.ts'
@@ -71,6 +72,7 @@ export const appRouter = router({
   people,
   profiles,
   tokens,
+  ownership,
   equipment,
   groups,
   channels,

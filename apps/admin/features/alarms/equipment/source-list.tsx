@@ -10,6 +10,7 @@ import type { Column } from '../../../components/tables/data-table.tsx'
 import { SearchedTable } from '../../../components/tables/searched-table.tsx'
 import { paths } from '../../../lib/paths.ts'
 import { useAllowed } from '../../../session/use-session.ts'
+import { Owner, ownedBy } from '../../identity/ownership/owner.tsx'
 import { OutgoingDialog } from './programs/outgoing-dialog.tsx'
 import { TokenDialog } from './programs/token-dialog.tsx'
 import { HeartbeatStatus } from './settings/heartbeat.tsx'
@@ -38,6 +39,7 @@ const columns: Column<ProgramView>[] = [
   },
   { key: 'used', title: t`Last used`, cell: (program) => <LastUse program={program} /> },
   { key: 'until', title: t`Expires`, cell: (program) => <Expiry program={program} /> },
+  { key: 'owner', title: ownedBy, cell: (program) => <Owner of={program} /> },
 ]
 
 /** Each row links to the source's page, which has all of its actions. */

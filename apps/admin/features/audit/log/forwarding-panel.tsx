@@ -18,6 +18,7 @@ import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { formatDateTime, formatNumber } from '../../../lib/format.ts'
 import { RenderedText } from '../../../live/use-node-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
+import { Owner, ownedBy } from '../../identity/ownership/owner.tsx'
 import { ForwardingDialog } from './forwarding-dialog.tsx'
 
 /** A failure is shown even while the section is collapsed. */
@@ -26,6 +27,14 @@ export function ForwardingSection() {
   const { data: status, error, refetch } = useQuery(trpc.auditForwarding.status.queryOptions())
   return (
     <>
+      {status?.isPaused && (
+        <Alert
+          variant="warning"
+          isInline
+          component="p"
+          title={t`Audit forwarding is paused until someone takes it over`}
+        />
+      )}
       {status?.failure && (
         <Alert
           variant="warning"
@@ -72,6 +81,7 @@ function ForwardingPanel({ status }: { status: AuditForwardingStatus }) {
           label={t`Audit forwarding`}
           facts={[
             { term: t`Log server`, value: logServerAddress(server) },
+            { term: ownedBy, value: status.owner && <Owner of={status} /> },
             { term: t`Position`, value: t`Event ${{ number: formatNumber(position) }}` },
             { term: t`Backlog`, value: plural({ events: backlog }, { one: '# event', other: '# events' }) },
             { term: t`Last delivery`, value: deliveredAt === null ? t`Never` : formatDateTime(deliveredAt) },

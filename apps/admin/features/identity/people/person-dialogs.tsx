@@ -14,6 +14,7 @@ import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api } from '../../../lib/api.ts'
 import { roleTitles } from '../../../lib/text/role-titles.ts'
 import { useSession } from '../../../session/use-session.ts'
+import { LapsingResources } from '../ownership/lapsing-resources.tsx'
 import { RoleField } from '../pickers/role-field.tsx'
 import { PasswordChoiceField } from './password-choice-field.tsx'
 import type { NewPassword } from './password-shown.tsx'
@@ -63,6 +64,7 @@ export function RoleDialog({ person, onClose }: PersonDialogProps) {
       toasts.success(t`Role of ${{ name: saved.displayName }} changed to ${{ role: roleTitles[saved.role] }}`)
     },
   })
+  const chosenRole = form.watch('role')
   return (
     <FormDialog
       form={form}
@@ -72,6 +74,7 @@ export function RoleDialog({ person, onClose }: PersonDialogProps) {
       onClose={onClose}
     >
       <RoleField field={form.field('role')} />
+      <LapsingResources people={[person]} role={chosenRole} />
       {person.providers.length > 0 && (
         <p>{t`A group mapping can change this role at the next sign-in or sync. A linked account cannot be an owner.`}</p>
       )}
@@ -136,6 +139,7 @@ export function SuspendDialog({ person, onClose }: PersonDialogProps) {
           resume the account at any time.
         </Trans>
       </Content>
+      <LapsingResources people={[person]} />
     </ConfirmDialog>
   )
 }
@@ -215,6 +219,7 @@ export function EraseDialog({ person, onClose }: PersonDialogProps) {
           suspend the account instead.
         </Trans>
       </Content>
+      <LapsingResources people={[person]} />
     </ConfirmDialog>
   )
 }

@@ -10,9 +10,10 @@ import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { api } from '../../../lib/api.ts'
 import { useAllowed, useSession } from '../../../session/use-session.ts'
 import { useAllGroups } from '../groups/use-all-groups.ts'
+import { LapsingResources } from '../ownership/lapsing-resources.tsx'
 import { type BulkPersonAction, skipReason } from '../pickers/person-rules.ts'
 
-type Words = Pick<BulkAction<PersonView>, 'title' | 'question' | 'body' | 'isDanger'>
+type Words = Pick<BulkAction<PersonView>, 'title' | 'question' | 'body' | 'details' | 'isDanger'>
 
 const accountActions: Record<BulkPersonAction, Words> = {
   unlock: {
@@ -37,6 +38,7 @@ const accountActions: Record<BulkPersonAction, Words> = {
     body: (
       <p>{t`All sessions end within 1 second, and sign-in is blocked. Messages and memberships are kept.`}</p>
     ),
+    details: (people) => <LapsingResources people={people} />,
     isDanger: true,
   },
 }

@@ -14,7 +14,10 @@ import { refreshAlerts } from './use-alerts.ts'
 function stateText({ state, levels }: DefaultDeliveryView): string {
   if (state === 'waiting')
     return t`The default delivery starts when every node of the cluster has been updated.`
-  if (state === 'off') return t`The default delivery is switched off. Only the rules below send alerts.`
+  if (state === 'off')
+    return levels.length > 0
+      ? t`The default delivery is switched off, but stands in while a rule is paused.`
+      : t`The default delivery is switched off. Only the rules below send alerts.`
   if (levels.includes('alert'))
     return t`Alerts ring each owner and operator in their conversation with Holdfast alerts, and warnings are posted there. A rule that rings takes over the levels that it sends.`
   return levels.length > 0

@@ -13,6 +13,7 @@ import { api, trpc } from '../../../lib/api.ts'
 import { failureOf } from '../../../lib/errors.ts'
 import { formatExactDuration } from '../../../lib/format.ts'
 import { RenderedText } from '../../../live/use-node-text.ts'
+import { Owner, ownedBy } from '../../identity/ownership/owner.tsx'
 import { DefaultDelivery } from './default-delivery.tsx'
 import { RelayDialog } from './relay-dialog.tsx'
 import { levelChoices, RuleDialog } from './rule-dialog.tsx'
@@ -45,6 +46,7 @@ export function DeliveryTab() {
   })
   const status = (rule: AlertRuleView) => {
     if (test.isPending && test.variables.id === rule.id) return t`Sending test…`
+    if (rule.isPaused) return <StatusLabel status="alert">{t`Paused`}</StatusLabel>
     const failure = open?.find(({ code }) => code === deliveryAlertCode(rule.id))
     if (failure === undefined) return t`Active`
     return (
@@ -76,6 +78,7 @@ export function DeliveryTab() {
         </>
       ),
     },
+    { key: 'owner', title: ownedBy, cell: ({ owner }) => <Owner of={{ ...(owner && { owner }) }} /> },
     { key: 'status', title: t`Status`, modifier: 'breakWord', cell: status },
   ]
   const relay = config?.relay ?? null

@@ -36,6 +36,8 @@ function remedyPage({ code, node }: Subject): PageLink {
   switch (base) {
     case 'alert-delivery':
       return { label: t`Open rules`, path: paths.alerts('notifications') }
+    case 'needs-owner':
+      return { label: t`Open ownership`, path: paths.alerts('ownership') }
     case 'bond-link':
     case 'card-replaced':
       return { label: t`Open node`, path: paths.nodes(node, 'network') }

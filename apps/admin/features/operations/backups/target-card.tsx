@@ -8,6 +8,7 @@ import { Trans } from '@lingui/react/macro'
 import { Alert, AlertActionLink, Button, Flex, Stack } from '@patternfly/react-core'
 import { useMutation, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
+import { Facts } from '../../../components/details/facts.tsx'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { FailureAlert } from '../../../components/failures/failure-alert.tsx'
 import { TitledCard } from '../../../components/page/titled-card.tsx'
@@ -15,6 +16,7 @@ import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { formatDateTime } from '../../../lib/format.ts'
 import { RenderedText } from '../../../live/use-node-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
+import { Owner, ownedBy } from '../../identity/ownership/owner.tsx'
 import { SshKey } from './ssh-key.tsx'
 import { TargetDialog } from './target-dialog.tsx'
 
@@ -43,10 +45,11 @@ function TargetDetails({ status, isPaused }: { status: BackupTargetStatus; isPau
       <p>
         {target === null
           ? t`Copy each backup automatically to an SMB share, an SFTP server or another node.`
-          : isPaused
+          : isPaused || status.isPaused
             ? t`Copies to ${{ location: targetLocation(target) }} are paused.`
             : t`Each backup is copied to ${{ location: targetLocation(target) }}.`}
       </p>
+      {status.owner && <Facts label={ownedBy} facts={[{ term: ownedBy, value: <Owner of={status} /> }]} />}
       {target?.kind === 'sftp' && (
         <p className="hf-subtle">{t`Pinned host key: ${{ fingerprint: target.hostKey ?? '' }}`}</p>
       )}

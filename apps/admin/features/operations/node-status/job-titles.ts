@@ -78,6 +78,8 @@ const titles: Record<string, string> = {
   'member-versions': t`Version check of cluster members`,
   'member-record': t`Publishing node details`,
   'membership-review': t`Assigning channels to programs`,
+  'ownership-alerts': t`Checking the owners of programs and rules`,
+  'ownership-review': t`Finding the owners of existing programs and rules`,
   'mfa-enrolment': t`Second-factor enrolment`,
   'file-key': t`File key`,
   'mfa-key': t`Second-factor key`,

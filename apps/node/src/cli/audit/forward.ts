@@ -13,6 +13,7 @@ import { oneOf } from '../arguments.ts'
 import { CommandError, exitCodes, UsageError } from '../errors.ts'
 import { readShortFile } from '../files.ts'
 import { count, dateTime, facts, note, print, printJson } from '../output.ts'
+import { ownerText } from '../people/ownership.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
 
 interface ServerFlags extends RemoteFlags {
@@ -124,6 +125,7 @@ function printStatus(status: AuditForwardingStatus, { json }: RemoteFlags): void
     const lines = facts([
       ['Log server', logServerAddress(server)],
       ['Trusted CAs', server.ca === null ? 'public and system CAs' : 'the saved CA'],
+      ['Owner', ownerText(status)],
       ['Position', position],
       ['Backlog', count(backlog, 'event')],
       ['Last delivery', deliveredAt === null ? 'never' : dateTime(deliveredAt)],

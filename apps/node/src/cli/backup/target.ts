@@ -7,6 +7,7 @@ import {
 import { Command } from 'commander'
 import { CommandError, UsageError } from '../errors.ts'
 import { age, dateTime, facts, note, print, printJson, red } from '../output.ts'
+import { ownerText } from '../people/ownership.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { readPassword } from '../secrets.ts'
 
@@ -138,6 +139,7 @@ function printStatus(status: BackupTargetStatus, flags: RemoteFlags): void {
     ['Target', target === null ? 'none' : targetLocation(target)],
     ['User', target === null || target.kind === 'node' ? null : target.user],
     ['Host key', target?.kind === 'sftp' ? (target.hostKey ?? null) : null],
+    ['Owner', ownerText(status)],
     ['Copying', copying],
   ])
   for (const line of lines) print(line)

@@ -1,4 +1,5 @@
 /** `holdfast equipment show`, `set` and `settings`. */
+
 import type { Api } from '@holdfast/api/client/api'
 import type { SourceRulesView } from '@holdfast/api/contract/equipment'
 import { isLogSource } from '@holdfast/api/contract/source-rules'
@@ -7,6 +8,7 @@ import { type Command, Option } from 'commander'
 import { names, onOrOff } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { age, facts, print, printJson } from '../output.ts'
+import { ownerText } from '../people/ownership.ts'
 import { openRemote, provenCommand, type RemoteFlags } from '../remote.ts'
 import { type AlarmRuleFlags, alarmRuleOf, alarmRuleText, withAlarmRuleFlags } from './alarm-rule.ts'
 import { expectEveryOption, type HeartbeatFlags, heartbeatText } from './heartbeat.ts'
@@ -109,6 +111,7 @@ function describe(source: ProgramView & Omit<SourceRulesView, 'source'>): string
     ['Allowed addresses', source.networks.join(', ') || 'all'],
     ['Token expires', endOf(source) || 'never'],
     ['Last used', age(lastUse(source))],
+    ['Owner', ownerText(source)],
     ['SNMPv3 user', isDevice ? (source.snmpUser?.name ?? 'none') : null],
     ['Rules', source.rules.length],
     ['Presets', source.presets.join(', ') || 'none'],

@@ -6,6 +6,7 @@ import { type NewToken, type ProgramView, tokenLifeMs, tokenOverlapMs } from '@h
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { matching, names } from '../arguments.ts'
 import { age, count, dateTime, print, printJson, printRows, printSecret } from '../output.ts'
+import { ownerText } from '../people/ownership.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { duration } from '../time-arguments.ts'
 import {
@@ -230,6 +231,7 @@ async function list(flags: RemoteFlags): Promise<void> {
       { title: 'alarm rule', value: (row) => (row.alarmRule ? alarmRuleText(row.alarmRule) : null) },
       { title: 'heartbeat', value: (row) => (row.heartbeat ? heartbeatText(row.heartbeat) : null) },
       { title: 'last beat', value: (row) => (row.heartbeat ? age(row.heartbeat.lastBeatAt) : null) },
+      { title: 'owner', value: ownerText },
     ],
   })
 }

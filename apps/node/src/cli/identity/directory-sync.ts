@@ -13,6 +13,7 @@ import { inEnglish } from '@holdfast/api/contract/node-text'
 import { type Command, Option } from 'commander'
 import { exitCodes, UsageError } from '../errors.ts'
 import { count, dateTime, facts, note, print, printJson, table } from '../output.ts'
+import { noteLapsedOwners } from '../people/ownership.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
 
 interface SyncFlags extends RemoteFlags {
@@ -45,7 +46,8 @@ async function sync(flags: SyncFlags): Promise<void> {
   if (flags.json) return printJson(result)
   if (!flags.dryRun && !isHeld) {
     printChanges(result)
-    return void print(`Synced ${count(result.directoryUsers, 'directory user')}: ${summary(result.counts)}.`)
+    print(`Synced ${count(result.directoryUsers, 'directory user')}: ${summary(result.counts)}.`)
+    return await noteLapsedOwners(remote.api)
   }
   const isHeldForGroups = isHeld && result.hold !== null && !isLargeSuspension(result.hold)
   printPreview(result, isHeldForGroups ? result.counts.suspend : 0)

@@ -15,6 +15,7 @@ import { Command } from 'commander'
 import { names, oneOf } from '../arguments.ts'
 import { CommandError, UsageError } from '../errors.ts'
 import { print, printJson, printRows } from '../output.ts'
+import { ownerText } from '../people/ownership.ts'
 import { openRemote, type RemoteFlags, remoteCommand } from '../remote.ts'
 import { deadline, durationIn } from '../time-arguments.ts'
 
@@ -109,7 +110,7 @@ const targetText = ({ target }: AlertRuleView): string =>
   target.kind === 'mail' ? target.to.join(', ') : (target.channel?.name ?? 'a channel that you are not in')
 
 function printRules(rules: AlertRuleView[], { json }: RemoteFlags): void {
-  printRows(rules, {
+  printRows<AlertRuleView>(rules, {
     json,
     empty: 'There are no delivery rules. Add one: holdfast alert-rule set',
     columns: [
@@ -121,6 +122,7 @@ function printRules(rules: AlertRuleView[], { json }: RemoteFlags): void {
         title: 'rings',
         value: (row) => (row.ackWithinMs ? `yes, deadline ${formatDeadline(row.ackWithinMs)}` : 'no'),
       },
+      { title: 'owner', value: ownerText },
     ],
   })
 }
@@ -134,7 +136,8 @@ async function list(flags: RemoteFlags): Promise<void> {
 }
 
 function defaultText({ state, levels, recipients }: DefaultDeliveryView): string {
-  if (state === 'off') return 'The default delivery is switched off. Only rules send alerts.'
+  if (state === 'off' && levels.length === 0)
+    return 'The default delivery is switched off. Only rules send alerts.'
   if (state === 'waiting')
     return 'The default delivery starts when every node of the cluster has been updated.'
   if (levels.length === 0)

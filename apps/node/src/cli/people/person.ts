@@ -18,6 +18,7 @@ import { ask, readNewPassword } from '../secrets.ts'
 import { type GrantFileFlag, grantOption, useGrant } from '../use-grant.ts'
 import { importCommand } from './import.ts'
 import { linkCommand, providerLabels, unlinkCommand } from './link.ts'
+import { noteLapsedOwners } from './ownership.ts'
 
 const statuses = ['active', 'suspended', 'erased'] as const
 
@@ -236,23 +237,21 @@ function change(
     await act(remote.api, person.id)
     if (flags.json) printJson(await remote.api.people.get.query({ id: person.id }))
     else print(`${person.name} is ${result}.`)
+    await noteLapsedOwners(remote.api, person.id)
   }
 }
 
 async function setRole(name: string, role: Role, flags: RemoteFlags & GrantFileFlag): Promise<void> {
-  const update = async (): Promise<PersonView> => {
-    if (flags.grantFile !== undefined)
-      return useGrant(flags.grantFile, {
-        action: 'people.setRole',
-        input: { person: name.replace(/^@/, ''), role },
-      })
-    await using remote = await openRemote(flags)
-    const { id } = await findPerson(remote.api, name)
-    return await remote.api.people.setRole.mutate({ id, role })
+  const report = (view: PersonView) =>
+    flags.json ? printJson(view) : print(`${view.name} now has the role ${view.role}.`)
+  if (flags.grantFile !== undefined) {
+    const input = { person: name.replace(/^@/, ''), role }
+    return report(await useGrant(flags.grantFile, { action: 'people.setRole', input }))
   }
-  const view = await update()
-  if (flags.json) printJson(view)
-  else print(`${view.name} now has the role ${view.role}.`)
+  await using remote = await openRemote(flags)
+  const { id } = await findPerson(remote.api, name)
+  report(await remote.api.people.setRole.mutate({ id, role }))
+  await noteLapsedOwners(remote.api, id)
 }
 
 async function setPassword(name: string, flags: PasswordFlags & { keep?: boolean }): Promise<void> {
@@ -317,4 +316,5 @@ async function erase(name: string, flags: RemoteFlags & { yes?: boolean }): Prom
   await remote.api.people.erase.mutate({ id: person.id })
   if (flags.json) printJson({ id: person.id, status: 'erased' })
   else print(`Erased ${person.name}.`)
+  await noteLapsedOwners(remote.api, person.id)
 }

@@ -61,6 +61,7 @@ export const consoleQueries = {
       'audit',
       'person',
       'channel',
+      'setting:owner.',
       ...(call.result ?? []).flatMap(({ id, pushTo, channels }): Topic[] => [
         ...sessionsOf(call, id),
         // An outgoing webhook counts the entries that it has yet to deliver.
@@ -70,6 +71,7 @@ export const consoleQueries = {
       ]),
     ],
   },
+  'ownership.list': on('audit', 'setting:owner.', 'person', 'channel', 'session'),
   'equipment.wordings': on('audit', 'wording'),
   'equipment.rules': on('audit', 'person', 'source'),
 

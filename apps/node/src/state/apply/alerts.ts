@@ -25,6 +25,7 @@ import { deleteSetting, storeSetting } from '../store-setting.ts'
 import { cancelAlarmsIn } from './alarms.ts'
 import { addMembers, groupLike, openPair, setMemberRole } from './channels.ts'
 import { demandManager } from './members.ts'
+import { dropOwner, setOwner } from './ownership.ts'
 import { insertPerson } from './people.ts'
 
 interface NewSender {
@@ -86,9 +87,11 @@ const saveRule: Handler<{ version: number; rule: AlertRule; isNew: boolean; newS
     refuse('bad-request', 'Set up the mail relay before adding a rule that sends mail.')
   const senderId =
     target.kind === 'channel' ? admitSender(applying, target.channel, newSender, actor) : config.senderId
-  // New recipients get the alerts that are already open.
-  if (JSON.stringify(before?.target) !== JSON.stringify(target))
+  if (JSON.stringify(before?.target) !== JSON.stringify(target)) {
+    // New recipients get the alerts that are already open.
     deleteSetting(applying, `alerts.notified.${id}`)
+    setOwner(applying, id, actor)
+  }
   if (target.kind !== 'mail') deleteSetting(applying, `alerts.deferred.${id}`)
   const rules = isNew ? [...config.rules, rule] : config.rules.map((each) => (each.id === id ? rule : each))
   storeSetting(applying, 'alerts.config', { ...config, rules, senderId })
@@ -98,6 +101,7 @@ const saveRule: Handler<{ version: number; rule: AlertRule; isNew: boolean; newS
 const removeRule: Handler<{ version: number; id: string }> = (applying, { version, id }, actor) => {
   const config = configAt(applying, version)
   const { name } = ruleOf(config, id)
+  dropOwner(applying, id)
   deleteSetting(applying, `alerts.deferred.${id}`)
   deleteSetting(applying, `alerts.notified.${id}`)
   storeSetting(applying, 'alerts.config', { ...config, rules: config.rules.filter((rule) => rule.id !== id) })
@@ -113,6 +117,8 @@ const setRelay: Handler<{ version: number; relay: StoredRelay | null }> = (
   if (relay === null && config.rules.some(({ target }) => target.kind === 'mail'))
     refuse('bad-request', 'Remove the rules that send mail before removing the mail relay.')
   storeSetting(applying, 'alerts.config', { ...config, relay })
+  if (relay === null) dropOwner(applying, 'mail-relay')
+  else setOwner(applying, 'mail-relay', actor)
   const { host = null, port, security, from, user, ca = null } = relay ?? {}
   const detail = host === null ? { host } : { host, port, security, from, user, hasCa: ca !== null }
   applying.audit(actor, { action: 'alert.relay-changed', target: 'facility', detail })

@@ -1,8 +1,10 @@
 /** The log server that receives audit events, and the position up to which it has them. */
+
 import type { ForwardingStart, LogServer } from '@holdfast/api/contract/audit-forwarding'
 import { type Handler, type Handlers, refuse } from '../applying.ts'
 import { type ForwardingProgress, forwardingConfigOf } from '../audit/forwarding.ts'
 import { storeSetting } from '../store-setting.ts'
+import { dropOwner, setOwner } from './ownership.ts'
 
 const set: Handler<{
   version: number
@@ -26,6 +28,8 @@ const set: Handler<{
   })
   storeSetting(applying, 'audit.forwarding', { server, eventSeq: applying.auditSeq })
   storeSetting(applying, 'audit.forwarding.progress', progress)
+  if (server === null) dropOwner(applying, 'audit-forwarding')
+  else setOwner(applying, 'audit-forwarding', actor)
 }
 
 /** Writes no audit event, because that event would have to be forwarded in turn. */

@@ -2,6 +2,7 @@ import { targetLocation } from '@holdfast/api/contract/backup-target'
 import { type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Setting } from '../settings/table.ts'
 import { storeSetting } from '../store-setting.ts'
+import { dropOwner, setOwner } from './ownership.ts'
 
 export const staleTargetText = 'Someone else changed the backup target; reload it and try again.'
 
@@ -13,6 +14,9 @@ const setTarget: Handler<Omit<Setting<'backup-target'>, 'setAt'> & { version: nu
   if (applying.directory.settings.version('backup-target') !== version) refuse('conflict', staleTargetText)
   const before = applying.directory.settings.get('backup-target').target ?? null
   storeSetting(applying, 'backup-target', { target, sealed, setAt: applying.at })
+  // A copy on another node does not leave the facility, so it never pauses.
+  if (target === null || target.kind === 'node') dropOwner(applying, 'backup-target')
+  else setOwner(applying, 'backup-target', actor)
   applying.audit(actor, {
     action: 'backup.target-changed',
     target: 'facility',

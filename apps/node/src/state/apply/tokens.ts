@@ -25,6 +25,7 @@ import { storeSource } from '../store-setting.ts'
 import { addMembers, groupLike, setMemberRole } from './channels.ts'
 import { closeHistory } from './closed-history.ts'
 import { demandManager } from './members.ts'
+import { setOwner } from './ownership.ts'
 import { addPerson, demandRank, personOf } from './people.ts'
 import { removeSession } from './session-locations.ts'
 
@@ -95,6 +96,7 @@ const create: Handler<{
   const facts = [can.join(' '), networks.join(' '), pushTo]
   applying.run('UPDATE person SET can = ?, networks = ?, pushTo = ? WHERE id = ?', ...facts, id)
   applying.changed('person', id)
+  setOwner(applying, id, actor)
   const isDevice = can.includes('device')
   const isSupported = coreSupports(applying.directory, 'sourceWordings')
   const chosen = isSupported ? { isLog: p.isLog, encoding: p.encoding } : {}
@@ -157,6 +159,8 @@ const rotate: Handler<{ program: string; token: NewToken; overlapMs: number }> =
   if (tokensOf(applying, program).length >= maxTokens)
     refuse('too-many', `${program.name} has ${maxTokens} tokens; revoke one first.`)
   const expiresAt = insertToken(applying, program.id, p.token)
+  // The actor is the person who knows the new token.
+  setOwner(applying, program.id, actor)
   applying.audit(actor, {
     action: 'token.rotated',
     target: program.id,

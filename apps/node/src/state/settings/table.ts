@@ -93,6 +93,8 @@ export const settingsByKey = {
   'scrubbed-copies': setting(z.array(z.int()), []),
   /** The existing users that an export's users were matched with, by the ID that the import would have assigned. */
   'import.matches': map(text),
+  /** The IDs of the programs that may not read because of their owner. `OwnershipGuard` keeps it current. */
+  'programs.paused': setting(ids, [], 'all'),
   topology: setting(drawingSchema, { places: {}, networks: {} }),
   topologyPicture: setting(topologySetPicture.shape.picture, null),
 
@@ -249,6 +251,8 @@ export const settingsByPrefix = {
   ),
   /** By channel: the numbers of the managers who appointed themselves by their staff role. */
   'channel.selfAppointed.': setting(z.array(z.int()), [], 'channel'),
+  /** By resource: the ID of its owner. */
+  'owner.': optional(text),
   /** By duty role. */
   'duty.role.': optional(dutyRoleSchema, 'all'),
   /** By duty role: its last recorded holders. It outlasts a removed role until they have been told. */

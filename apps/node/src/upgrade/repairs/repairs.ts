@@ -1,12 +1,17 @@
 /** The conversions that add entries or audit events, and must therefore pass through the log (../DESIGN.md). */
+
+import type { Feature } from '@holdfast/api/contract/features'
 import type { Handling } from '../../state/applying.ts'
 import type { History } from '../../state/membership-origins.ts'
 import { resumeBuiltIns, suspendedBuiltIns } from './built-in-programs.ts'
 import { scrubErased, unscrubbedPeople } from './erased-people.ts'
 import { needsMembershipReview, reviewMemberships } from './memberships.ts'
+import { recordOwners, unrecordedOwners } from './owners.ts'
 
-interface Repair extends Handling<Record<string, never>> {
+export interface Repair extends Handling<Record<string, never>> {
   isDue: (history: History) => boolean
+  /** It waits until every core node supports this feature. */
+  feature?: Feature
 }
 
 /** By command name. */
@@ -22,6 +27,12 @@ export const repairs = {
     isDue: ({ directory }) => unscrubbedPeople(directory).length > 0,
   },
   'channel.reviewMemberships': { apply: reviewMemberships, by: 'node', isDue: needsMembershipReview },
+  'ownership.record': {
+    apply: recordOwners,
+    by: 'node',
+    feature: 'ownership',
+    isDue: (history) => unrecordedOwners(history).length > 0,
+  },
 } satisfies Record<string, Repair>
 
 export type RepairName = keyof typeof repairs

@@ -81,6 +81,7 @@ export const actions: Coverage = {
       people.list people.names people.get people.add people.update people.setRole people.setPassword people.resetFactors people.confirm
       people.suspend people.resume people.erase people.unlock people.endSessions people.addMany people.checkMany people.importCsv
       profiles.list profiles.get profiles.update profiles.clear profiles.picture notices.list notices.seen tokens.list tokens.create
+      ownership.list ownership.takeOver
       tokens.rotate tokens.setPushCa tokens.setAlarmRule tokens.setHeartbeat tokens.setNetworks tokens.setSnmpUser tokens.revoke devices.challenge devices.enrol
       devices.mine devices.list devices.get devices.connections devices.setOfflineAlert devices.approve devices.revoke
       devices.update pagers.add pagers.mine pagers.test pagers.enableOfflineAlert pagers.remove`),

@@ -80,6 +80,7 @@ export function casesOf(f: Pick<Facility, 'id'>, { alarmSeq: seq, file, device }
     offlineSignIn: { sites: [{}] },
     oidc: { get: none, offer: none },
     overview: { current: none },
+    ownership: { list: [{}] },
     pagers: { mine: none },
     people: { list: [{}], names: none, get: [{ id: f.id('ada') }] },
     presence: { list: none, states: [{ people: ids }] },

@@ -12,6 +12,7 @@ import { Facts } from '../../../../components/details/facts.tsx'
 import { ConfirmDialog } from '../../../../components/dialogs/confirm-dialog.tsx'
 import { api, trpc } from '../../../../lib/api.ts'
 import { useAllowed } from '../../../../session/use-session.ts'
+import { Owner, ownedBy } from '../../../identity/ownership/owner.tsx'
 import { usePersonActions } from '../../../identity/people/use-person-actions.tsx'
 import { hasEditableAddresses } from '../addresses.ts'
 import { ConnectFlow } from '../connect/connect-flow.tsx'
@@ -141,6 +142,7 @@ export function SettingsTab({ program, view }: SettingsTabProps) {
           facts={[
             { term: t`Login name`, value: program.name },
             { term: t`Permissions`, value: <Purpose program={program} /> },
+            { term: ownedBy, value: program.owner && <Owner of={program} /> },
           ]}
         />
         <div className={css.buttons}>

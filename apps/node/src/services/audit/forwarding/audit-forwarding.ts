@@ -16,6 +16,7 @@ import type { Standing } from '../../../data/standing.ts'
 import { Job, ReportedError } from '../../../platform/jobs/job.ts'
 import { forwardingConfigOf } from '../../../state/audit/forwarding.ts'
 import { callerActor, systemActor } from '../../../state/commands.ts'
+import { connection, isPaused, ownedView } from '../../../state/ownership.ts'
 import { isRestoreDrill, refuseInRestoreDrill } from '../../../state/restore-drill.ts'
 import { auditHead } from '../audit-head.ts'
 import { deliver } from './deliver.ts'
@@ -36,6 +37,7 @@ export interface AuditForwardingOptions
   standing: Pick<Standing, 'leads' | 'leader'>
 }
 
+const resource = connection('audit-forwarding')
 const testCall = nodeCall('auditForwarding.test', logServer, logServerTestSchema)
 
 /** Forwards audit events to the site's log server while this node is the leader. */
@@ -59,7 +61,7 @@ export class AuditForwarding implements Part {
     this.#forwarder = new Forwarder({
       clock,
       alerts,
-      leads: () => standing.leads() && !isRestoreDrill(directory),
+      leads: () => this.#sends(),
       config: () => forwardingConfigOf(directory),
       head: this.#head,
       saved: () => directory.settings.get('audit.forwarding.progress'),
@@ -94,11 +96,15 @@ export class AuditForwarding implements Part {
     this.#stopping.abort()
   }
 
+  #sends(): boolean {
+    const { standing, directory } = this.#o
+    return standing.leads() && !isRestoreDrill(directory) && !isPaused(directory, resource)
+  }
+
   async #step(): Promise<void> {
     await this.#forwarder.step()
     const { failure } = this.#status()
-    if (failure !== null && this.#o.standing.leads() && !isRestoreDrill(this.#o.directory))
-      throw new ReportedError(failure.message)
+    if (failure !== null && this.#sends()) throw new ReportedError(failure.message)
   }
 
   *#chunks(fromSeq: number, toSeq: number): Generator<string> {
@@ -116,7 +122,8 @@ export class AuditForwarding implements Part {
     const { version, server } = forwardingConfigOf(this.#o.directory)
     if (server === null) return { version, server, position: 0, backlog: 0, deliveredAt: null, failure: null }
     const progress = this.#o.directory.settings.get('audit.forwarding.progress')
-    return { version, server, ...progress, backlog: Math.max(0, this.#head() - progress.position) }
+    const backlog = Math.max(0, this.#head() - progress.position)
+    return { version, server, ...progress, backlog, ...ownedView(this.#o.directory, resource) }
   }
 }
 

@@ -12,7 +12,8 @@ export function deviceCounts({
   const connected = presence.connectedDevices()
   const watched = new Set(db.prepare<[], string>('SELECT deviceId FROM offline_alert').pluck().all())
   const counts = { approved: 0, pending: 0, offline: 0, offlineWatched: 0 }
-  for (const { id, status } of directory.devices.values()) {
+  for (const { id, status, personId } of directory.devices.values()) {
+    if (status === 'pending' && directory.people.get(personId)?.status !== 'active') continue
     if (status !== 'revoked') counts[status] += 1
     if (status !== 'approved' || connected.has(id)) continue
     counts.offline += 1

@@ -9,6 +9,7 @@ import { JobRunner } from '../../../platform/jobs/job-runner.ts'
 import { createLogger } from '../../../platform/logger.ts'
 import { Directory, type EdgeRecord, type SessionRecord } from '../../../state/directory.ts'
 import { idOf, TestMachine } from '../../../state/machine-fixture.ts'
+import { pendingApprovals } from '../../operations/alerts/approvals.ts'
 import { lastSiteReader } from '../presence/last-sites.ts'
 import { Presence } from '../presence/presence.ts'
 import type { PresenceMessage } from '../presence/presence-peers.ts'
@@ -269,4 +270,17 @@ test('erasing a person removes their connections, alerts and site', async () => 
   expect(counts()).toEqual([1, 1, 1])
   machine.control('person.eraseAndKeepName', { id: ben })
   expect(counts()).toEqual([0, 0, 0])
+})
+
+test('the pending device of a suspended person waits for approval only after the account is resumed', () => {
+  const waiting = () => {
+    const node = startNode()
+    const list = new DeviceQueries(node.db, node.presence).list({ status: 'pending', limit: 10, offset: 0 })
+    const approvals = pendingApprovals(node, { role: 'owner', personId: idOf('p', 1) })
+    return [list.total, deviceCounts(node).pending, approvals.filter(({ kind }) => kind === 'devices').length]
+  }
+  machine.control('person.suspend', { id: idOf('p', 2) })
+  expect(waiting()).toEqual([0, 0, 0])
+  machine.control('person.resume', { id: idOf('p', 2) })
+  expect(waiting()).toEqual([1, 1, 1])
 })

@@ -33,7 +33,9 @@ const searched = [
   'person.displayName',
   lastConnectionText,
 ]
+/** A suspended person's device does not wait for approval until the account is resumed. */
 const matching = `WHERE (@status IS NULL OR device.status = @status)
+  AND (@status IS NOT 'pending' OR @person IS NOT NULL OR person.status = 'active')
   AND (@person IS NULL OR device.personId = @person)
   AND (@connected IS NULL OR (device.status = 'approved' AND device.id NOT IN (SELECT value FROM json_each(@connected))))
   AND (@text IS NULL OR ${searched.map((column) => `instr(lower(${column}), lower(@text))`).join(' OR ')})`

@@ -14,3 +14,9 @@ export function unknownSession(restoredAt: number | null, cutoffs: SessionCutoff
       : ` A backup was restored on ${new Date(restoredAt).toISOString().slice(0, 10)}, which ended all earlier sessions.`
   return new SessionEndedError(`This session has ended; sign in again.${restored}`, cutoffs)
 }
+
+export const pausedToken = (): HoldfastError =>
+  new HoldfastError(
+    'session-ended',
+    'This token is paused, because its owner no longer has the right to it. Ask an owner or security officer to take it over.',
+  )

@@ -7,6 +7,7 @@ import type { RemoteCore } from '../../../data/standing.ts'
 import type { FacilityTime } from '../../../log/facility-time.ts'
 import { ReadBarrier } from '../../../log/read-barrier.ts'
 import { addressesOf, Networks } from '../../../platform/networks.ts'
+import { abilitiesOf } from '../../../state/abilities.ts'
 import type { DeviceRecord, Directory, PersonRecord, SessionRecord } from '../../../state/directory.ts'
 import { offlineLeaseMs } from '../../../state/facility-settings.ts'
 import { factorDue, staffFactorDue } from '../../../state/factor-demand.ts'
@@ -24,7 +25,7 @@ import type { SecurityEvents } from '../../audit/security-events.ts'
 import { demandDevice, lacksDevice, lacksProof } from './device-policy.ts'
 import { type BrowserFailover, invalidFailover } from './failover/browser-failover.ts'
 import type { ProofsHere } from './proofs-here.ts'
-import { addressRefused, unknownSession, unknownToken } from './session-errors.ts'
+import { addressRefused, pausedToken, unknownSession, unknownToken } from './session-errors.ts'
 import type { SessionUse } from './session-use.ts'
 
 /** The resolution of a proof's time. */
@@ -73,6 +74,7 @@ export interface OpenConnection
   > {
   /** It carries talk, which needs the proof of a device where policy demands one. */
   isChat?: boolean
+  can?: Caller['can'] | undefined
 }
 
 export interface Verdict {
@@ -296,6 +298,8 @@ export class SessionGuard {
       (this.remoteCore?.offline.has(session.id) ? 'member' : person.role) !== open.role
     )
       return { error: new HoldfastError('session-ended', 'Your role has changed.'), mayReturn: true }
+    if (open.can && open.can.length !== abilitiesOf(person)?.length)
+      return { error: new HoldfastError('session-ended', 'Your permissions have changed.'), mayReturn: true }
     if (person.mustChange && !open.mustChange) return { error: mustChangePassword(), mayReturn: true }
     return null
   }
@@ -315,7 +319,7 @@ export class SessionGuard {
     if (life === undefined || this.clock.isOver(life))
       return (person?.can ?? null) === null ? unknownSession(null, this.cutoffs()) : unknownToken()
     if (person?.status !== 'active') return new HoldfastError('session-ended', 'This account is suspended.')
-    return null
+    return abilitiesOf(person)?.length === 0 ? pausedToken() : null
   }
 
   private cutoffs(): SessionCutoffs {
@@ -461,7 +465,7 @@ export class SessionGuard {
     const due = factorDue(this.directory, person, this.remoteCore !== null)
     // The core decides privileged actions.
     const staffDue = this.remoteCore ? null : staffFactorDue(this.directory, person, this.clock.now())
-    const { can } = person
+    const can = abilitiesOf(person)
     const isOffline = this.remoteCore?.offline.has(session.id) === true
     const isProven =
       can === null &&

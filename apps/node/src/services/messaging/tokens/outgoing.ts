@@ -116,11 +116,12 @@ export class Outgoing implements Part {
     this.#alerts.update([...this.#lines.keys()].flatMap((id) => this.#backlog(id) ?? []))
   }
 
-  /** Null for a revoked webhook, and for a suspended or expired one, which has a more specific alert. */
+  /** Null for a revoked webhook, and for a suspended, paused or expired one, which has a more specific alert. */
   #backlog(id: string): Backlog | null {
     const { directory, views, clock } = this.#o
     const program = directory.people.get(id)
-    if (program?.status !== 'active' || directory.settings.get('restore-drill')) return null
+    if (program?.status !== 'active' || program.isPaused || directory.settings.get('restore-drill'))
+      return null
     const error = this.#lines.get(id)?.job.failure ?? null
     const backlog = { name: program.name, waiting: 0, delivered: 0, error }
     for (const { no, head } of assignedChannels(directory, program)) {
@@ -185,7 +186,7 @@ export class Outgoing implements Part {
         if (channel.head <= after) break
         const { text, head } = await conversations.page(program.no, channelId, { after, limit: pageEntries })
         // The next poll tries again, instead of spinning while the page is behind the directory.
-        if (head <= after) break
+        if (head <= after || this.#route(id, channelId) === null) break
         const entries = JSON.parse(`[${text}]`) as Entry[]
         for (const entry of entries) {
           signal.throwIfAborted()
@@ -205,7 +206,7 @@ export class Outgoing implements Part {
   #route(id: string, channelId: string): { program: PersonRecord; channel: ChannelRecord } | null {
     const { directory } = this.#o
     const [program, channel] = [directory.people.get(id), directory.channels.get(channelId)]
-    if (!program?.pushTo || !channel || this.#isStopped || !this.#o.leads()) return null
+    if (!program?.pushTo || program.isPaused || !channel || this.#isStopped || !this.#o.leads()) return null
     return mayRead(channel, program.no) && isAssigned(directory, program, channel)
       ? { program, channel }
       : null

@@ -20,6 +20,7 @@ import { newId } from '../../../platform/random.ts'
 import { isBuiltIn } from '../../../state/built-in-programs.ts'
 import { callerActor } from '../../../state/commands.ts'
 import type { Directory, PersonRecord } from '../../../state/directory.ts'
+import { ownedView, programResource } from '../../../state/ownership.ts'
 import { assignedChannels, isUnassigned } from '../../../state/program-channels.ts'
 import { endless } from '../../../state/session-life.ts'
 import { demandSourceSupport, snmpUserOf, sourceOf } from '../../../state/sources.ts'
@@ -212,6 +213,7 @@ export class TokensService implements Part, TokensApi {
       displayName,
       status,
       ...(isBuiltIn(this.#directory, id) && { isBuiltIn: true }),
+      ...ownedView(this.#directory, programResource(program)),
       can,
       networks,
       channels,

@@ -12,6 +12,7 @@ import { callerActor, systemActor } from '../../../state/commands.ts'
 import { wordedForPerson } from '../../../state/concealed-names.ts'
 import { defaultLevels, deliveryRules, isDefaultRule } from '../../../state/default-delivery.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
+import { isRulePaused } from '../../../state/ownership.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
 import { withSummary } from './alert-relations.ts'
 import { withoutErasedNames } from './alert-texts.ts'
@@ -187,7 +188,8 @@ export class AlertsService implements Part {
     this.#followConfig(rules)
     this.#delivery.mailer.step(rules, duty)
     for (const rule of rules) {
-      const isPaused = rule.target.kind === 'mail' && isRestoreDrill(directory)
+      const isPaused =
+        isRulePaused(directory, rule) || (rule.target.kind === 'mail' && isRestoreDrill(directory))
       void this.#notifiers.get(rule.id)?.notifier.step(rule, collected, isPaused ? 'none' : duty)
     }
     if (!this.#mayHaveErasedNames) return

@@ -28,7 +28,7 @@ export function pendingApprovals(
   }
   if (allowed('devices.approve', role)) {
     const mayApprove = (holder: PersonRecord | undefined) =>
-      holder !== undefined &&
+      holder?.status === 'active' &&
       deviceApprovalRefusal(user, {
         ...holder,
         isSoleApprover: holder.id === personId && isSoleApprover(holder, directory.staff()),

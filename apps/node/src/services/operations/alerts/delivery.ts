@@ -3,6 +3,7 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import { msg } from '@holdfast/api/contract/node-text'
 import { randomToken } from '../../../platform/random.ts'
 import { may } from '../../../state/conversation.ts'
+import { isRulePaused } from '../../../state/ownership.ts'
 import { keptAuthorities } from '../../../trust/files.ts'
 import { FactorKey } from '../../identity/factors/factor-key.ts'
 import { ChannelPosts, type ChannelPostsOptions, type Poster } from './channel-posts.ts'
@@ -33,10 +34,12 @@ export class Delivery {
     return this.#key.seal(password, 'alerts.config')
   }
 
-  send(rule: AlertRule, notification: Notification): Promise<void> {
+  async send(rule: AlertRule, notification: Notification): Promise<void> {
+    // A batch of notifications may have begun before the pause.
+    if (isRulePaused(this.#o.directory, rule)) throw new HoldfastError('conflict', msg`The rule is paused.`)
     const { id, target } = rule
-    if (target.kind === 'mail') return this.mailer.send(id, target.to, notification)
-    return this.#post(rule, notification)
+    if (target.kind === 'mail') return await this.mailer.send(id, target.to, notification)
+    return await this.#post(rule, notification)
   }
 
   /** As `send`, but fails unless every recipient accepts it now. */

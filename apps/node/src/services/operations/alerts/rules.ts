@@ -19,6 +19,7 @@ import { callerActor, systemActor } from '../../../state/commands.ts'
 import { admit, may } from '../../../state/conversation.ts'
 import { defaultLevels, defaultRecipients, defaultRules } from '../../../state/default-delivery.ts'
 import { coreSupports } from '../../../state/feature-gates.ts'
+import { isRulePaused, ownedView, ruleResource } from '../../../state/ownership.ts'
 import { caFingerprints } from '../../../trust/certificate-problem.ts'
 import type { Delivery } from './delivery.ts'
 
@@ -46,7 +47,13 @@ export class AlertRules {
     return {
       version: directory.settings.version('alerts.config'),
       defaultDelivery: this.#defaultView(),
-      rules: rules.map(({ target, ...rule }) => {
+      rules: rules.map((stored) => {
+        const { target, ...facts } = stored
+        const rule = {
+          ...facts,
+          ...ownedView(directory, ruleResource(stored)),
+          ...(isRulePaused(directory, stored) && { isPaused: true as const }),
+        }
         if (target.kind === 'mail') return { ...rule, target }
         const channel = joined.find(({ id }) => id === target.channel)
         return { ...rule, target: { kind: 'channel', channel: channel === undefined ? null : view(channel) } }
@@ -154,13 +161,18 @@ export class AlertRules {
     const { directory } = this.#o
     if (id === defaultDelivery.id) {
       this.#demandDefault()
-      if (directory.settings.get('alerts.defaultOff'))
+      if (directory.settings.get('alerts.defaultOff') && defaultLevels(directory).length === 0)
         throw new HoldfastError('conflict', msg`The default delivery is switched off.`)
       await this.followRoles()
       return defaultRules(directory)
     }
     const rule = directory.settings.get('alerts.config').rules.find((each) => each.id === id)
     if (rule === undefined) throw new HoldfastError('not-found', msg`This rule no longer exists.`)
+    if (isRulePaused(directory, rule))
+      throw new HoldfastError(
+        'conflict',
+        msg`This rule is paused. Take it over first, under System health > Ownership.`,
+      )
     if (rule.target.kind === 'channel')
       admit('send', directory.channels.get(rule.target.channel), directory.people.get(caller.personId))
     return [rule]

@@ -485,6 +485,7 @@ export const backupsPart = (backups: Backups): Part => ({
     setting: (keys) => {
       if (keys.includes('backup-failures')) backups.updateAlerts()
       if (keys.includes('backup-made')) backups.job.wake()
+      if (keys.includes('owner.backup-target')) backups.copies.poll()
     },
   },
   start: () => backups.start(),

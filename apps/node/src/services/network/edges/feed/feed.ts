@@ -22,7 +22,7 @@ import { messageKey, seqOf } from '../../../../state/keys.ts'
 import { isUrgentSql } from '../../../../state/operations/urgent-sql.ts'
 import type { ReceiptRow } from '../../../../state/receipt-row.ts'
 import { hasKeySql, idSql, keyOf } from '../../../../state/record-key.ts'
-import { declarationOf } from '../../../../state/settings/table.ts'
+import { declarationOf, type SettingKey } from '../../../../state/settings/table.ts'
 import { sharedWith } from '../../../../state/timelines.ts'
 
 /** Derived settings are sent by `SitePrograms`. */
@@ -128,7 +128,8 @@ export class Feed {
    */
   accessChangedAgain(index: number): Change[] {
     const { sessions, people, devices, channels } = this.#directory
-    const known: Partial<Record<Change['kind'], ReadonlyMap<string, unknown>>> = {
+    const known: Partial<Record<Change['kind'], { has(id: string): boolean }>> = {
+      setting: new Set<SettingKey>(['programs.paused']),
       session: sessions,
       person: people,
       device: devices,

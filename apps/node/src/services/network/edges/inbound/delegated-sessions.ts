@@ -59,7 +59,8 @@ export class DelegatedSessions {
     // The edge asks for the session first, to check the proof of its device.
     if (session.deviceId !== null && proof === null) return
     const caller = await sessions.authenticateAtEdge({ tokenHash, proof, nonce, remote })
-    const open = { ...caller, isChat: true }
+    // The session only writes, which a program may still do when its reading is paused.
+    const open = { ...caller, can: undefined, isChat: true }
     this.#believe(caller.personId, caller.sessionId, () => sessions.judge(open) === null)
   }
 

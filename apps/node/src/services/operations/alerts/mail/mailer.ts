@@ -4,6 +4,7 @@ import { inEnglish, msg } from '@holdfast/api/contract/node-text'
 import { oneLine } from '@holdfast/api/contract/printable'
 import type { Authority } from '../../../../data/authority.ts'
 import { systemActor } from '../../../../state/commands.ts'
+import { isRulePaused } from '../../../../state/ownership.ts'
 import { isRestoreDrill, refuseInRestoreDrill } from '../../../../state/restore-drill.ts'
 import type { Notification } from '../notification.ts'
 import type { Duty } from '../notifier.ts'
@@ -65,8 +66,11 @@ export class Mailer {
       this.#queues.delete(id)
     }
     if (isRestoreDrill(this.#o.directory)) return
-    for (const { id, name, target } of rules)
-      if (target.kind === 'mail') void this.#queueOf(id).step({ name, to: target.to }, duty)
+    for (const rule of rules) {
+      const { id, name, target } = rule
+      if (target.kind === 'mail' && !isRulePaused(this.#o.directory, rule))
+        void this.#queueOf(id).step({ name, to: target.to }, duty)
+    }
   }
 
   stop(): void {
@@ -88,7 +92,13 @@ export class Mailer {
       this.#queues.get(ruleId) ??
       new RecipientQueue({
         ...{ ruleId, values, alerts, clock },
-        submit: (mail, recipients) => this.#submit(mail, recipients),
+        submit: async (mail, recipients) => {
+          // The retries of several deferred mails may have begun before the pause.
+          const rule = directory.settings.get('alerts.config').rules.find(({ id }) => id === ruleId)
+          if (rule !== undefined && isRulePaused(directory, rule))
+            throw new MailError(msg`The rule is paused.`)
+          return await this.#submit(mail, recipients)
+        },
         recorded: () => directory.settings.get(`alerts.deferred.${ruleId}`),
         record: (changes) => proposer.propose('alert.deferred', systemActor, { rule: ruleId, changes }),
       })

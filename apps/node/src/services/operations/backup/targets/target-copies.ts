@@ -67,6 +67,7 @@ export class TargetCopies implements BackupTargetApi {
     return {
       target,
       version,
+      ...this.#o.settings.ownership(),
       nodes: this.#o.settings.otherNodes(),
       copying: this.#running?.file ?? null,
       failure: failure && {
@@ -123,7 +124,8 @@ export class TargetCopies implements BackupTargetApi {
   poll(): void {
     const { version } = this.#o.settings.stored()
     if (this.#running !== null) {
-      if (this.#running.version !== version) this.#running.abort.abort()
+      if (this.#running.version !== version || this.#o.settings.ownership().isPaused)
+        this.#running.abort.abort()
     } else if (this.#due()?.key !== this.#failure?.key || this.#failure === null) {
       this.job.resetBackoff()
       void this.job.runNow()
@@ -135,7 +137,7 @@ export class TargetCopies implements BackupTargetApi {
     const file = this.#o.newest()
     const key = `${version}:${file}`
     const isDone = target === null || file === null || this.#o.values.read(copiedKey)?.value === key
-    return isDone ? null : { target, version, file, key }
+    return isDone || this.#o.settings.ownership().isPaused ? null : { target, version, file, key }
   }
 
   async #run(stopping: AbortSignal): Promise<void> {

@@ -1,4 +1,5 @@
 /** Stores and tests the backup target, and connects to it. */
+
 import type {
   BackupTarget,
   BackupTargetInput,
@@ -7,6 +8,7 @@ import type {
 } from '@holdfast/api/contract/backup-target'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { msg } from '@holdfast/api/contract/node-text'
+import type { Owned } from '@holdfast/api/contract/ownership'
 import { type Text, textOf, withTexts } from '@holdfast/api/contract/text-fields'
 import type { Config } from '../../../../config/config.ts'
 import type { NodeCalls } from '../../../../data/calls/node-calls.ts'
@@ -17,6 +19,7 @@ import { randomToken } from '../../../../platform/random.ts'
 import { staleTargetText } from '../../../../state/apply/backup-target.ts'
 import type { Actor } from '../../../../state/commands.ts'
 import type { Directory, EdgeRecord } from '../../../../state/directory.ts'
+import { connection, ownedView } from '../../../../state/ownership.ts'
 import { refuseInRestoreDrill } from '../../../../state/restore-drill.ts'
 import type { Setting } from '../../../../state/settings/table.ts'
 import { keptAuthorities } from '../../../../trust/files.ts'
@@ -66,6 +69,10 @@ export class TargetSettings {
   stored(): Setting<'backup-target'> & { version: number } {
     const { settings } = this.#o.directory
     return { ...settings.get('backup-target'), version: settings.version('backup-target') }
+  }
+
+  ownership(): Owned {
+    return ownedView(this.#o.directory, connection('backup-target'))
   }
 
   /** The names of the nodes that this node can copy to. */
