@@ -150,8 +150,13 @@ async function health(): Promise<void> {
     say,
   })
   const { BootLoader } = await import('../../machine/boot/boot-loader.ts')
-  if (healthy) say(`BOOT-LOADER ${await new BootLoader(paths, runTool).settle()}`)
-  else process.exitCode = exitCodes.refused
+  const { upgradeBootMenu } = await import('../../machine/boot/boot-menu.ts')
+  if (healthy) {
+    await upgradeBootMenu(paths, runTool).catch((error: Error) =>
+      say(`The boot menu could not be updated: ${error.message}; will retry at the next start`),
+    )
+    say(`BOOT-LOADER ${await new BootLoader(paths, runTool).settle()}`)
+  } else process.exitCode = exitCodes.refused
 }
 
 async function showConsole(terminals: string[]): Promise<void> {
