@@ -122,6 +122,7 @@ export const alertHelp: Readonly<Record<string, string>> = {
   'raft-log': 'operating/cluster#check-the-status',
   scanner: 'operating/malware',
   'set-aside': 'operating/disaster-recovery#undelivered-messages',
+  'site-certificate-anchor': 'operating/site-certificate#change-the-ca',
   'site-certificate-expiry': siteCertificateHelp,
   'site-certificate-failover': siteCertificateHelp,
   'site-certificate-files': siteCertificateHelp,

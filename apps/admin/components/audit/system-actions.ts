@@ -72,6 +72,10 @@ export const systemActions: Record<string, ActionWords> = {
     title: t`Site certificate requested`,
     meaning: t`A user created a certificate signing request.`,
   },
+  'certificate.accepted': {
+    title: t`Site certificate’s CA accepted`,
+    meaning: t`An owner allowed site certificates from another CA to be served.`,
+  },
   'certificate.ordered': {
     title: t`Site certificate ordered`,
     meaning: t`A user saved the ACME settings or started a renewal.`,

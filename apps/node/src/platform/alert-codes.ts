@@ -341,7 +341,8 @@ export const alertCodes = [
   {
     codes: ['node-unreachable'],
     cause: 'A cluster node has been unreachable for 30 s.',
-    action: 'Check its power and network, then [the cluster](../operating/cluster.md#check-the-status).',
+    action:
+      'Check its power and network, then [the cluster](../operating/cluster.md#check-the-status). If it is permanently lost, [replace it](../operating/cluster.md#replace-a-node).',
   },
   {
     codes: ['owner-code'],
@@ -400,6 +401,12 @@ export const alertCodes = [
     codes: ['shared-address-node'],
     cause: 'A node cannot take over the shared address.',
     action: 'The alert names the cause.',
+  },
+  {
+    codes: ['site-certificate-anchor:ID'],
+    cause:
+      'A site certificate from files or ACME comes from another CA, so the previous one stays in use. The warning becomes an alert when that one is about to expire.',
+    action: 'Distribute the new root, then [accept the CA](../operating/site-certificate.md#change-the-ca).',
   },
   {
     codes: ['site-certificate-expiry'],

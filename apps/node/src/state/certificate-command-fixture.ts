@@ -40,6 +40,7 @@ export const certificatePayloads = {
   }),
   'certificate.orderFailed': fc.record({ scope, acmeId, error: text }),
   'certificate.remove': fc.record({ scope, requestOnly: fc.boolean() }),
+  'certificate.acceptCa': fc.record({ anchor: text }),
   'certificate.delivered': fc.record({ scope, id: fc.option(text) }),
   'certificate.reportFiles': fc.record({ node: fc.constantFrom('n_1', 'n_2'), view: fc.option(view) }),
 }

@@ -28,6 +28,8 @@ export const siteCertificateSchema = z.object({
       error: z.string().nullable(),
       /** `error` as an ID with values. It has no meaning while `error` is null. */
       errorText: optionalNodeText,
+      /** `error` reports no failure: the certificate waits for its CA to be accepted. It has no meaning while `error` is null. */
+      isHeld: z.literal(true).optional(),
       /** Configured names that the installed certificate lacks, because their nodes were unreachable. */
       omittedNames: z.array(z.string()).default([]),
     })

@@ -215,6 +215,18 @@ test('files are reloaded, and refused files leave the previous certificate, also
   mount('second.crt', 'second.key')
   await serves(node, second)
   expect(await alertAt(node, 'site-certificate-files')).toBeUndefined()
+
+  // Files from another CA wait, also across a restart.
+  using other = new SitePki()
+  const foreign = other.issue('foreign', [name])
+  for (const file of ['foreign.crt', 'foreign.key']) pki.write(file, other.text(file))
+  mount('foreign.crt', 'foreign.key')
+  await node.restart()
+  const alert = await eventually('the alert', () => alertAt(node, 'site-certificate-anchor'))
+  expect(await servedFingerprint(node, name, root)).toBe(second)
+  await node.owner.api.certificate.acceptCa.mutate({ anchor: /accept-ca (\w+)/.exec(alert)?.[1] ?? '' })
+  await serves(node, foreign, name, other.text('root.pem'))
+  expect(await alertAt(node, 'site-certificate-anchor')).toBeUndefined()
 })
 
 /** Waits for the end of an ACME order. */
@@ -224,6 +236,15 @@ async function ordered(node: TestNode, edge?: string) {
     return status.acme?.isOrdering ? null : status
   })
   return { fingerprint: certificate?.fingerprint ?? '', error: acme?.error }
+}
+
+/** Waits for the end of an ACME order from another CA, and accepts that CA. */
+async function accepted(node: TestNode, edge?: string) {
+  const anchor = /accept-ca (\w+)/.exec((await ordered(node, edge)).error ?? '')?.[1] ?? ''
+  const { certificate } = node.owner.api
+  await certificate.acceptCa.mutate({ anchor })
+  await eventually('the installation', async () => !(await certificate.status.query({ edge })).acme?.isHeld)
+  return await ordered(node, edge)
 }
 
 test('ACME validates by HTTP-01 and TLS-ALPN-01, with an external account binding, and explains failures', async () => {
@@ -243,11 +264,20 @@ test('ACME validates by HTTP-01 and TLS-ALPN-01, with an external account bindin
   pki.write('hmac', pebble.hmacKey)
   const { directoryUrl, httpPort } = pebble.config
   const certificate = await commandAt(node)
-  expect(
-    await certificate(
-      `acme ${name} --directory ${directoryUrl} --ca @root.pem --http-port ${httpPort} --eab-key-id holdfast --eab-hmac-key-file @hmac`,
-    ),
-  ).toMatchObject({ code: 0, out: expect.stringContaining('Pebble') })
+
+  // Clients trust the organization's root, and not Pebble's.
+  await node.owner.api.certificate.import.mutate({ files: pki.upload('first'), names: [name] })
+  const held = await certificate(
+    `acme ${name} --directory ${directoryUrl} --ca @root.pem --http-port ${httpPort} --eab-key-id holdfast --eab-hmac-key-file @hmac`,
+  )
+  const [command = ''] = /accept-ca \w+/.exec(held.err) ?? []
+  expect(await eventually('the alert', () => alertAt(node, 'site-certificate-anchor'))).toContain(command)
+  expect(await alertAt(node, 'site-certificate-renewal')).toBeUndefined()
+  expect(await servedFingerprint(node, name, root)).toBe(first)
+  expect(await certificate(command)).toMatchObject({ code: 0 })
+  await eventually('the new certificate', () => servedFingerprint(node, name, pebble.root))
+  await eventually('the end of the alert', async () => !(await alertAt(node, 'site-certificate-anchor')))
+  expect(await certificate('renew')).toMatchObject({ code: 0, out: expect.stringContaining('Pebble') })
   await expect(fetch(`http://127.0.0.1:${httpPort}`)).rejects.toMatchObject({
     cause: { code: 'ECONNREFUSED' },
   })
@@ -295,7 +325,7 @@ test('an edge node gets only its own certificate, and serves it during an outage
   expect(await servedFingerprint(edge.node, name, root)).toBeNull()
   expect(await edge.node.api().factors.passkeyRequest.mutate({ host })).toMatchObject({ rpId: host })
   await certificate.setAcme.mutate({ ...target, ...pebble.config, names: [host], challenge: 'tls-alpn-01' })
-  const { fingerprint, error } = await ordered(core, 'pier')
+  const { fingerprint, error } = await accepted(core, 'pier')
   expect(error).toBeNull()
   await serves(edge.node, fingerprint, host, pebble.root)
   const isDelivered = async () => !(await certificate.status.query(target)).isDeliveryPending
@@ -357,7 +387,7 @@ test('a joining member serves it, is offered by its site name, and answers autom
     challenge: 'tls-alpn-01',
     confirm: true,
   })
-  const { fingerprint, error } = await ordered(cluster.first)
+  const { fingerprint, error } = await accepted(cluster.first)
   expect(error).toBeNull()
   await eventually(
     'the renewal',
@@ -400,7 +430,7 @@ test('a cluster warns about missing node names, and renews without an unreachabl
   await third.stop()
   await cluster.missed(third)
   await certificate.setAcme.mutate({ ...pebble.config, names, challenge: 'tls-alpn-01' })
-  expect((await ordered(node)).error).toBeNull()
+  expect((await accepted(node)).error).toBeNull()
   expect(await certificate.status.query({})).toMatchObject({
     certificate: { names: names.slice(0, 3) },
     warnings: [expect.stringContaining(`unreachable nodes: node3.${name}`)],

@@ -105,6 +105,20 @@ export type CertificateSetAcme = z.output<typeof certificateSetAcme>
 
 export const certificateRemove = certificateTarget.extend({ requestOnly: z.boolean().default(false) })
 
+export const certificateAcceptCa = z.object({
+  anchor: z
+    .string()
+    .regex(/^[0-9a-f]{16}$/)
+    .describe('The ID in the alert `site-certificate-anchor`.'),
+})
+
+const heldAnchorPrefix = 'site-certificate-anchor:'
+/** The code of the alert for a certificate that waits until its CA is accepted. */
+export const heldAnchorCode = (anchor: string) => `${heldAnchorPrefix}${anchor}` as const
+/** Null for the code of any other alert. */
+export const heldAnchorOf = (code: string): string | null =>
+  code.startsWith(heldAnchorPrefix) ? code.slice(heldAnchorPrefix.length) : null
+
 export const certificateView = z.object({
   source: z.enum(['import', 'request', 'files', 'acme']),
   /** The names for which it is served. */
@@ -133,6 +147,8 @@ export const certificateStatus = z.object({
   acme: acmeConfig
     .extend({
       isOrdering: z.boolean(),
+      /** The ordered certificate waits for its CA to be accepted, as `error` explains. */
+      isHeld: z.boolean().optional(),
       renewsAt: z.number().nullable(),
       error: z.string().nullable(),
       texts: optionalTexts,
@@ -161,5 +177,7 @@ export interface CertificateApi {
   setAcme(input: CertificateSetAcme, caller: Caller): Promise<CertificateStatus>
   /** Starts an order with the saved ACME settings. */
   renew(target: CertificateTarget, caller: Caller): Promise<CertificateStatus>
+  /** Lets every node serve the certificates from files or ACME that come from this CA. */
+  acceptCa(input: z.output<typeof certificateAcceptCa>, caller: Caller): Promise<void>
   remove(input: z.output<typeof certificateRemove>, caller: Caller): Promise<CertificateStatus>
 }

@@ -47,6 +47,8 @@ export const features = {
   preferenceOrder: '0.6.0',
   /** Alerts reach the owners and operators without a delivery rule. */
   defaultDelivery: '0.6.0',
+  /** An owner accepts a new CA of the site certificate, and its certificate waits for that. */
+  acceptedAnchors: '0.6.0',
 } as const
 
 export type Feature = keyof typeof features

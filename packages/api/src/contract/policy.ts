@@ -218,6 +218,7 @@ export const policy = {
   'certificate.import': { who: ['owner'], result: 'keys' },
   'certificate.setAcme': { who: ['owner'], result: 'keys' },
   'certificate.renew': { who: ['owner', 'security', 'operator'], result: 'runs' },
+  'certificate.acceptCa': { who: ['owner'], result: 'keys' },
   'certificate.remove': { who: ['owner'], result: 'keys' },
   'discovery.peers': { who: ['owner', 'security', 'operator', 'installer'], result: 'shows' },
   'discovery.dns': { who: ['owner', 'security', 'operator', 'installer'], result: 'shows' },

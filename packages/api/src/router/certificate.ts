@@ -1,4 +1,5 @@
 import {
+  certificateAcceptCa,
   certificateImport,
   certificateRemove,
   certificateRequest,
@@ -23,6 +24,9 @@ export const certificate = router({
   renew: procedure
     .input(certificateTarget)
     .mutation(({ ctx, input }) => ctx.services.certificate.renew(input, ctx.caller)),
+  acceptCa: procedure
+    .input(certificateAcceptCa)
+    .mutation(({ ctx, input }) => ctx.services.certificate.acceptCa(input, ctx.caller)),
   remove: procedure
     .input(certificateRemove)
     .mutation(({ ctx, input }) => ctx.services.certificate.remove(input, ctx.caller)),

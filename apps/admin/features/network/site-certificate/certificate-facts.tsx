@@ -78,7 +78,7 @@ export function CertificateFacts({ status }: { status: CertificateStatus }) {
       {acme?.isOrdering && (
         <Alert variant="info" isInline role="status" component="p" title={t`Ordering a certificate…`} />
       )}
-      {acme?.error && (
+      {acme?.error && !acme.isHeld && (
         <Alert
           variant="danger"
           isInline

@@ -24,6 +24,7 @@ import { useAllowed } from '../../../session/use-session.ts'
 import { AcmeDialog } from './acme-dialog.tsx'
 import { CertificateFacts } from './certificate-facts.tsx'
 import { type DialogProps, refreshCertificate } from './fields.tsx'
+import { HeldCertificates } from './held-certificates.tsx'
 import { ImportDialog } from './import-dialog.tsx'
 import { RequestDialog } from './request-dialog.tsx'
 
@@ -47,6 +48,7 @@ export function SiteCertificateCard() {
     <TitledCard title={t`Site certificate`} className="hf-form-card">
       <Stack hasGutter>
         <FailureAlert error={error} onRetry={() => void refetch()} />
+        <HeldCertificates />
         {status && status.edges.length > 0 && (
           <FormSelect
             aria-label={t`Site`}

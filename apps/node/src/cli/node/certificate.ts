@@ -113,6 +113,10 @@ export function certificateCommand(): Command {
       .option('--confirm', 'accept the loss of served names')
       .action(acme),
     targeted('renew').description('Order a new certificate from the ACME server now.').action(renew),
+    provenCommand(remoteCommand('accept-ca'))
+      .description('Serve the certificates from files or ACME that wait because they come from another CA.')
+      .argument('<id>', 'ID of the CA, as shown in the alert site-certificate-anchor')
+      .action(acceptCa),
     provenCommand(targeted('remove'))
       .description('Delete the site certificate, its key, its pending request and its ACME settings.')
       .option('--request-only', 'delete only the pending request')
@@ -205,6 +209,16 @@ async function renew(flags: Flags): Promise<void> {
   await awaitOrder(remote, await remote.api.certificate.renew.mutate({ edge: flags.edge }), flags)
 }
 
+async function acceptCa(anchor: string, flags: RemoteFlags): Promise<void> {
+  await using remote = await openRemote(flags)
+  await remote.api.certificate.acceptCa.mutate({ anchor })
+  if (flags.json) printJson({ anchor })
+  else
+    print(
+      'The CA is accepted. A certificate that waits for it is served within seconds; see: holdfast certificate status',
+    )
+}
+
 async function awaitOrder(remote: Remote, started: CertificateStatus, flags: Flags): Promise<void> {
   let current = started
   for (let poll = 0; current.acme?.isOrdering; poll++) {
@@ -213,6 +227,7 @@ async function awaitOrder(remote: Remote, started: CertificateStatus, flags: Fla
     await sleep(orderWait.pollMs)
     current = await remote.api.certificate.status.query({ edge: flags.edge })
   }
+  if (current.acme?.isHeld) throw new CommandError(current.acme.error ?? '')
   if (current.acme?.error)
     throw new CommandError(
       `${current.acme.error} The node keeps its previous certificate, and retries the order.`,

@@ -72,12 +72,14 @@ const order: Scoped<{ acme: Omit<AcmeState, 'isPending' | 'error' | 'omittedName
   })
 }
 
-const orderFailed: Scoped<{ acmeId: string; error: string; errorText?: NodeText | undefined }> = (
-  applying,
-  { scope, acmeId, error, errorText },
-) => {
+const orderFailed: Scoped<{
+  acmeId: string
+  error: string
+  errorText?: NodeText | undefined
+  isHeld?: true | undefined
+}> = (applying, { scope, acmeId, error, errorText, isHeld }) => {
   const { acme } = siteCertificateOf(applying.directory, scope)
-  if (acme?.id === acmeId) update(applying, scope, { acme: { ...acme, error, errorText } })
+  if (acme?.id === acmeId) update(applying, scope, { acme: { ...acme, error, errorText, isHeld } })
 }
 
 const remove: Scoped<{ requestOnly: boolean }> = (applying, { scope, requestOnly }, actor) => {
@@ -107,12 +109,22 @@ const reportFiles: Handler<{ node: string; view: CertificateView | null }> = (
   else applying.audit(actor, { action: 'certificate.removed', target: node, detail: { source: 'files' } })
 }
 
+/** The oldest is forgotten first. An accepted CA matters only until its certificate is in service. */
+const maxAnchors = 8
+
+const acceptCa: Handler<{ anchor: string }> = (applying, { anchor }, actor) => {
+  const others = applying.directory.settings.get('certificate.anchors').filter((each) => each !== anchor)
+  storeSetting(applying, 'certificate.anchors', [...others, anchor].slice(-maxAnchors))
+  applying.audit(actor, { action: 'certificate.accepted', target: 'facility', detail: { anchor } })
+}
+
 export const siteCertificateHandlers = {
   'certificate.request': { apply: request, by: 'person' },
   'certificate.install': { apply: install, by: 'node' },
   'certificate.order': { apply: order, by: 'person' },
   'certificate.orderFailed': { apply: orderFailed, by: 'node' },
   'certificate.remove': { apply: remove, by: 'person' },
+  'certificate.acceptCa': { apply: acceptCa, by: 'person' },
   'certificate.delivered': { apply: delivered, by: 'node' },
   'certificate.reportFiles': { apply: reportFiles, by: 'node' },
 } satisfies Handlers

@@ -87,6 +87,8 @@ export const settingsByKey = {
   ca: optional(caChange, 'all'),
   /** The site certificates that core nodes have loaded from files, by node ID. */
   'certificate.files': map(certificateView),
+  /** The IDs of the CAs that an owner has accepted for site certificates from files or ACME. */
+  'certificate.anchors': setting(ids, [], 'all'),
   /** The channels that new users join. */
   defaultChannels: setting(ids, []),
   /** The numbers of the erased users whose names have been removed. */

@@ -102,6 +102,7 @@ export const actions: Coverage = {
       cluster.renewKeys cluster.setAddress cluster.recoveryPlan cluster.recover cluster.recoverAsRoot edges.list edges.former
       edges.invite edges.join edges.cost edges.line edges.remove topology.get topology.test topology.arrange topology.picture
       certificate.status certificate.request certificate.import certificate.setAcme certificate.renew certificate.remove
+      certificate.acceptCa
       sharedAddress.get sharedAddress.set sharedAddress.clear sharedAddress.test
       topology.setPicture copies.facts copies.get copies.keep copies.renew nodes.restartPlan nodes.restart nodeConfig.get
       nodeConfig.inputs nodeConfig.set nodeConfig.createMetricsToken nodeConfig.revokeMetricsToken nodeJobs.list nodeStatus.get

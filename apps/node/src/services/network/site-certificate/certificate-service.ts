@@ -13,6 +13,7 @@ import type { Config } from '../../../config/config.ts'
 import type { Authority } from '../../../data/authority.ts'
 import { randomToken } from '../../../platform/random.ts'
 import { callerActor } from '../../../state/commands.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import { isRestoreDrill } from '../../../state/restore-drill.ts'
 import { type AcmeState, coreScope, installationId } from '../../../state/site-certificate.ts'
 import { installedNames, siteCertificateOf } from '../../../state/site-names.ts'
@@ -66,6 +67,7 @@ export class CertificateService implements CertificateApi {
         ...acme.config,
         isOrdering: acme.isPending && acme.error === null,
         renewsAt: installed && !acme.isPending ? renewalTime(installed) : null,
+        ...(acme.error !== null && acme.isHeld && { isHeld: true }),
         ...withTexts({ error: orderError(acme) }),
       },
       files,
@@ -132,6 +134,12 @@ export class CertificateService implements CertificateApi {
       throw new HoldfastError('conflict', 'ACME is not set up. Import a renewed certificate instead.')
     await this.#order(scope, acme, caller)
     return this.status({ edge })
+  }
+
+  async acceptCa({ anchor }: { anchor: string }, caller: Caller): Promise<void> {
+    if (!coreSupports(this.#o.directory, 'acceptedAnchors'))
+      throw new HoldfastError('conflict', 'No certificate waits for this until every core node is updated.')
+    await this.#o.proposer.propose('certificate.acceptCa', callerActor(caller), { anchor })
   }
 
   async remove({ edge, requestOnly }: CertificateTarget & { requestOnly: boolean }, caller: Caller) {

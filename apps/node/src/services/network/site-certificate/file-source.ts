@@ -7,14 +7,15 @@ import { withTexts } from '@holdfast/api/contract/text-fields'
 import type { Config } from '../../../config/config.ts'
 import type { Authority } from '../../../data/authority.ts'
 import type { Part, Status } from '../../../data/part.ts'
+import { AlertSet } from '../../../platform/alerts.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { systemActor } from '../../../state/commands.ts'
 import { siteNamesOf } from '../../../state/site-names.ts'
 import { type CertificateFile, readFiles } from './formats/read-files.ts'
+import { holdOf, type Renewal, validateRenewal } from './held-certificate.ts'
 import { nameRules } from './name-rules.ts'
 import { refusal } from './refusal.ts'
 import type { ServedCertificate } from './served.ts'
-import { validate } from './validate.ts'
 
 /** The files are polled, because a watch misses the symbolic link that Kubernetes and certbot replace. */
 const everyMs = 2000
@@ -37,10 +38,14 @@ export class FileSource implements Part {
     run: () => this.#report(),
   })
   readonly #o: FileSourceOptions
+  readonly #held: AlertSet
   #loadedHash = ''
+  /** The valid content of the files, until it is served. */
+  #next: { hash: string; renewal: Renewal } | null = null
 
   constructor(options: FileSourceOptions) {
     this.#o = options
+    this.#held = new AlertSet(options.alerts)
     this.jobs = [this.#reporting]
     if (options.config.tlsCertFile !== null)
       this.jobs.push(new Job({ name: 'site-certificate-files', everyMs, run: () => this.#reload() }))
@@ -81,6 +86,7 @@ export class FileSource implements Part {
       siteCertificate.fileError = null
       alerts.clear('site-certificate-files')
     } catch (error) {
+      this.#held.replace([])
       const problem = textOfError(error)
       if (siteCertificate.fileError === null)
         logger.warn({ problem: inEnglish(problem) }, 'the site certificate files were refused')
@@ -96,25 +102,42 @@ export class FileSource implements Part {
   }
 
   async #load(): Promise<void> {
-    const { config, siteCertificate, clock, logger } = this.#o
+    const { config, directory, siteCertificate, clock, logger } = this.#o
     const files = await Promise.all(
       [config.tlsCertFile, config.tlsKeyFile].filter((path) => path !== null).map(readLimited),
     )
     const hash = files.reduce((sum, { bytes }) => sum.update(bytes), createHash('sha256')).digest('hex')
-    if (hash === this.#loadedHash) return
-    const previous = siteCertificate.local('files')
-    const certificate = await validate(await readFiles(files), {
-      source: 'files',
-      now: clock.now(),
-      rules: nameRules(this.#o),
-      names: config.tlsNames.length > 0 ? config.tlsNames : undefined,
-      previous,
-      inService: previous?.chain,
-    })
+    if (hash === this.#loadedHash) return this.#held.replace([])
+    if (this.#next?.hash !== hash || this.#next.renewal.certificate.view.notAfter <= clock.now())
+      this.#next = { hash, renewal: await this.#validate(files) }
+    const { renewal } = this.#next
+    const hold = holdOf(renewal, directory, clock.now())
+    this.#held.replace(hold === null ? [] : [hold])
+    if (hold !== null) return
+    const { certificate } = renewal
+    this.#next = null
     siteCertificate.setLocal('files', certificate)
     this.#loadedHash = hash
     this.#reporting.wake()
     logger.info({ names: certificate.view.names }, 'loaded the site certificate files')
+  }
+
+  async #validate(files: CertificateFile[]): Promise<Renewal> {
+    const { config, siteCertificate, clock } = this.#o
+    const { current, view } = siteCertificate
+    const previous = siteCertificate.local('files')
+    return validateRenewal(
+      await readFiles(files),
+      {
+        source: 'files',
+        now: clock.now(),
+        rules: nameRules(this.#o),
+        names: config.tlsNames.length > 0 ? config.tlsNames : undefined,
+        previous,
+        inService: previous?.chain,
+      },
+      current && view && { view, chain: current.cert },
+    )
   }
 
   async #report(): Promise<void> {

@@ -17,6 +17,12 @@ export function droppedNamesRisk(served: readonly string[], next: readonly strin
   return names === '' ? null : msg`The site certificate would no longer be served for these names: ${names}.`
 }
 
+export async function issuerKeyId({ raw }: X509Certificate): Promise<string | undefined> {
+  const x509 = await loadX509()
+  return new x509.X509Certificate(new Uint8Array(raw)).getExtension(x509.AuthorityKeyIdentifierExtension)
+    ?.keyId
+}
+
 /** Both chains are leaf first. The installed one lacks its root, which is known only by its signature and key identifier. */
 export async function trustAnchorRisk(
   chain: readonly X509Certificate[],
@@ -28,11 +34,9 @@ export async function trustAnchorRisk(
   if (isRoot(leaf))
     return msg`The certificate is self-signed, so clients would reject it until they trust it.`
   if (issuers.some(({ subject, publicKey }) => subject === top.issuer && top.verify(publicKey))) return null
-  const x509 = await loadX509()
-  const issuerKeyId = ({ raw }: X509Certificate) =>
-    new x509.X509Certificate(new Uint8Array(raw)).getExtension(x509.AuthorityKeyIdentifierExtension)?.keyId
-  const keyId = issuerKeyId(top)
-  if (keyId && chain.some((each) => each.issuer === top.issuer && issuerKeyId(each) === keyId)) return null
+  const keyId = await issuerKeyId(top)
+  const keyIds = await Promise.all(chain.filter(({ issuer }) => issuer === top.issuer).map(issuerKeyId))
+  if (keyId && keyIds.includes(keyId)) return null
   const before = commonName(top.issuer)
   const after = commonName((issuers.at(-1) ?? leaf).issuer)
   return before === after

@@ -28,12 +28,20 @@ export interface Validation {
   previous?: Validated | null
   /** Of a renewal by files or ACME: PEM of the chain that it replaces. */
   inService?: string | undefined
-  /** Of an import. Files and ACME renew unattended, so they need no confirmation. */
+  /** Of an import. For files and ACME, see held-certificate.ts. */
   confirm?: boolean | undefined
 }
 
 /** @throws HoldfastError `bad-request` with the cause */
-export async function validate({ certificates, keys }: Material, options: Validation): Promise<Validated> {
+export async function validate(material: Material, options: Validation): Promise<Validated> {
+  return (await validatePath(material, options)).certificate
+}
+
+/** Like `validate`. The `path` is leaf first, and includes the root if the files have it. */
+export async function validatePath(
+  { certificates, keys }: Material,
+  options: Validation,
+): Promise<{ certificate: Validated; path: X509Certificate[] }> {
   const { request, previous, rules, now } = options
   if (certificates.length === 0) throw refusal(msg`The files contain a private key, but no certificate.`)
   const storedKeys = [request, previous].flatMap((each) => (each ? [createPrivateKey(each.key)] : []))
@@ -86,7 +94,7 @@ export async function validate({ certificates, keys }: Material, options: Valida
     notBefore: +leaf.validFromDate,
     notAfter: Math.min(...path.map(({ validToDate }) => +validToDate)),
   }
-  return { view, chain, key }
+  return { certificate: { view, chain, key }, path }
 }
 
 function checkUsage(leaf: X509Certificate, key: KeyObject): void {

@@ -75,7 +75,7 @@ export const orderError = ({ error, errorText }: AcmeState): Text | null => erro
 export function orderFindings(state: State, scope: string): Finding[] {
   const { acme } = siteCertificateOf(state, scope)
   const error = acme && orderError(acme)
-  if (acme === null || error === null) return []
+  if (acme === null || error === null || acme.isHeld) return []
   const [name = ''] = acme.config.names
   return [
     {

@@ -1,13 +1,13 @@
 import { createPrivateKey } from 'node:crypto'
 import { TextError, textOfError } from '@holdfast/api/contract/errors'
-import { inEnglish, joinTexts, msg } from '@holdfast/api/contract/node-text'
+import { inEnglish, joinTexts, msg, type NodeText } from '@holdfast/api/contract/node-text'
 import { nodeTextFor } from '@holdfast/api/contract/node-text-schema'
 import { oneLine } from '@holdfast/api/contract/printable'
 import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Authority } from '../../../../data/authority.ts'
 import type { Listeners } from '../../../../data/changes.ts'
 import type { Part } from '../../../../data/part.ts'
-import { AlertSet } from '../../../../platform/alerts.ts'
+import { AlertSet, type Finding } from '../../../../platform/alerts.ts'
 import { Job } from '../../../../platform/jobs/job.ts'
 import { sentence } from '../../../../platform/sentence.ts'
 import { asNodeText } from '../../../../platform/texts.ts'
@@ -18,10 +18,10 @@ import { belongsTo, siteCertificateOf } from '../../../../state/site-names.ts'
 import { servingEdges } from '../edge-delivery.ts'
 import { renewalTime } from '../expiry.ts'
 import { readFiles } from '../formats/read-files.ts'
+import { holdOf, type Renewal, validateRenewal } from '../held-certificate.ts'
 import { type NameContext, nameRules } from '../name-rules.ts'
 import { createKey, createRequest } from '../signing-request.ts'
 import type { CertificateStore } from '../store.ts'
-import { validate } from '../validate.ts'
 import { orderFindings, outageFindings } from '../warnings.ts'
 import { orderCertificate } from './order.ts'
 import { type Ordering, renewNames, restoreNames } from './order-names.ts'
@@ -50,13 +50,16 @@ export class AcmeRenewal implements Part {
   readonly committed: Listeners = {
     edge: () => this.#job.wake(),
     setting: (keys) => {
-      if (keys.some((key) => key.startsWith('certificate:'))) this.#job.wake()
+      if (keys.some((key) => key.startsWith('certificate:') || key === 'certificate.anchors'))
+        this.#job.wake()
     },
   }
   readonly #o: RenewalOptions
   readonly #store: CertificateStore
   readonly #alerts: AlertSet
   readonly #retries: RetrySchedule
+  /** By scope: the ordered certificate that waits for its CA to be accepted. A new leader orders it again. */
+  readonly #held = new Map<string, { acmeId: string; renewal: Renewal }>()
 
   constructor(options: RenewalOptions, store: CertificateStore) {
     this.#o = options
@@ -66,19 +69,52 @@ export class AcmeRenewal implements Part {
   }
 
   async #run(signal: AbortSignal): Promise<void> {
-    const { directory, leads } = this.#o
+    const { directory, leads, clock } = this.#o
     const all = new Set([coreScope, ...servingEdges(directory).map(({ scope }) => scope)])
     const scopes = leads() && !isRestoreDrill(directory) ? [...all] : []
+    for (const [scope, { acmeId, renewal }] of this.#held) {
+      const isCurrent = scopes.includes(scope) && siteCertificateOf(directory, scope).acme?.id === acmeId
+      if (!isCurrent || renewal.certificate.view.notAfter <= clock.now()) this.#held.delete(scope)
+    }
     this.#alerts.replace(
-      scopes.flatMap((scope) => [...orderFindings(directory, scope), ...outageFindings(directory, scope)]),
+      scopes.flatMap((scope) => {
+        const hold = this.#holdOf(scope)
+        return [...(hold ? [hold] : orderFindings(directory, scope)), ...outageFindings(directory, scope)]
+      }),
     )
     for (const scope of scopes) await this.#renewIfDue(scope, signal)
   }
 
+  #holdOf(scope: string): Finding | null {
+    const held = this.#held.get(scope)
+    return held ? holdOf(held.renewal, this.#o.directory, this.#o.clock.now()) : null
+  }
+
+  /** Installs the ordered certificate, or records why it waits, so that nobody keeps waiting for the order. */
+  async #installOrHold(scope: string, acme: AcmeState, renewal: Renewal): Promise<void> {
+    const hold = holdOf(renewal, this.#o.directory, this.#o.clock.now())
+    if (hold === null) {
+      await this.#store.install(scope, renewal.certificate, systemActor, acme.id)
+      this.#held.delete(scope)
+    } else {
+      this.#held.set(scope, { acmeId: acme.id, renewal })
+      await this.#recordError(scope, acme, asNodeText(hold.message), true)
+    }
+  }
+
+  async #recordError(scope: string, acme: AcmeState, text: NodeText, isHeld?: true): Promise<void> {
+    const error = oneLine(inEnglish(text)).slice(0, renewalLimits.errorChars)
+    if (error === acme.error) return
+    const failure = { scope, acmeId: acme.id, error, errorText: nodeTextFor(error, text), isHeld }
+    await this.#o.proposer.propose('certificate.orderFailed', systemActor, failure)
+  }
+
   async #renewIfDue(scope: string, signal: AbortSignal): Promise<void> {
-    const { directory, clock, proposer, logger } = this.#o
+    const { directory, clock, logger } = this.#o
     const { acme, installed } = siteCertificateOf(directory, scope)
     if (acme === null) return
+    const held = this.#held.get(scope)
+    if (held?.acmeId === acme.id) return await this.#installOrHold(scope, acme, held.renewal)
     const isDue = acme.isPending || installed === null || clock.now() >= renewalTime(installed)
     const edge = directory.edges.get(scope)
     const attempt = { scope, acmeId: acme.id, linkChangedAt: edge?.metAt ?? null }
@@ -104,15 +140,9 @@ export class AcmeRenewal implements Part {
       signal.throwIfAborted()
       this.#retries.failed(attempt, cause)
       const text = joinTexts([sentence(asNodeText(textOfError(cause))), ...nodeProblems.values()])
-      const error = oneLine(inEnglish(text)).slice(0, renewalLimits.errorChars)
-      logger.warn({ names: acme.config.names, problem: error }, 'an ACME order failed')
-      if (error !== acme.error)
-        await proposer.propose('certificate.orderFailed', systemActor, {
-          scope,
-          acmeId: acme.id,
-          error,
-          errorText: nodeTextFor(error, text),
-        })
+      const problem = oneLine(inEnglish(text)).slice(0, renewalLimits.errorChars)
+      logger.warn({ names: acme.config.names, problem }, 'an ACME order failed')
+      await this.#recordError(scope, acme, text)
     }
   }
 
@@ -173,16 +203,18 @@ export class AcmeRenewal implements Part {
     const { certificates } = await readFiles([
       { name: 'The ACME server’s response', bytes: Buffer.from(chain) },
     ])
-    const certificate = await validate(
+    const { installed } = siteCertificateOf(directory, scope)
+    const renewal = await validateRenewal(
       { certificates, keys: [createPrivateKey(key)] },
       {
         source: 'acme',
         now: clock.now(),
         rules: nameRules(this.#o, scope),
         names: config.names,
-        inService: siteCertificateOf(directory, scope).installed?.chain,
+        inService: installed?.chain,
       },
+      installed,
     )
-    await this.#store.install(scope, certificate, systemActor, acme.id)
+    await this.#installOrHold(scope, acme, renewal)
   }
 }
