@@ -4,6 +4,7 @@ import { closeCodes } from '@holdfast/api/contract/frames'
 import { msg } from '@holdfast/api/contract/node-text'
 import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Listeners } from '../../../../data/changes.ts'
+import type { NodeValues } from '../../../../data/node-values.ts'
 import type { Part } from '../../../../data/part.ts'
 import { type BundleSource, LinkStreams, type SiteLink } from '../../../../edge/link/link-streams.ts'
 import { LinkUsage } from '../../../../edge/link/link-usage.ts'
@@ -44,6 +45,7 @@ import { forwardedWritesFor } from '../inbound/forwarded-writes-for.ts'
 import { CloneWatch } from '../registry/clone-watch.ts'
 import { EdgeRegistry, type EdgeRegistryOptions } from '../registry/edge-registry.ts'
 import { edgeView } from '../registry/edge-view.ts'
+import { ClosedLinks } from './closed-links.ts'
 import { parseEdgeFrame, spoken } from './edge-frames.ts'
 import { EdgeLink, type EdgeSocket } from './edge-link.ts'
 import { told } from './ephemeral-messages.ts'
@@ -69,6 +71,7 @@ const closedLinksMs = 5000
 
 export interface EdgeLinksOptions extends EdgeRegistryOptions, Pick<ReplicatorOptions, 'snmpUsers'> {
   log: Log
+  values: NodeValues
   dpop: DpopVerifier
   conversations: Conversations
   budgets: Pick<Budgets, 'hold' | 'note'>
@@ -111,8 +114,7 @@ export class EdgeLinks implements Part {
   readonly #copies = new CloneWatch()
   readonly #relays: RelayLinks
   readonly #unrecorded: UnrecordedSessions
-  /** By edge node: when its link closed, until the state has recorded that. */
-  readonly #closedAt = new Map<string, number>()
+  readonly #closedAt: ClosedLinks
   readonly jobs = [
     new Job({
       name: 'closed-links',
@@ -130,6 +132,7 @@ export class EdgeLinks implements Part {
   constructor(options: EdgeLinksOptions) {
     this.#o = options
     this.jobs.push(quotaAlertsJob(options, () => this.#metered()))
+    this.#closedAt = new ClosedLinks(options.values)
     this.#unrecorded = new UnrecordedSessions(options)
     this.#feed = new Feed(options.db, options.directory)
     this.registry = new EdgeRegistry(options, this.#feed, (edge) => this.#view(edge))
@@ -184,8 +187,7 @@ export class EdgeLinks implements Part {
   async #recordClosed(): Promise<void> {
     const { folder, directory, proposer } = this.#o
     const node = folder.identity.nodeId
-    for (const id of this.#closedAt.keys())
-      if (directory.edges.get(id)?.node !== node) this.#closedAt.delete(id)
+    this.#closedAt.forget((id) => directory.edges.get(id)?.node !== node)
     for (const { id, node: followed, version, remote } of directory.edges.values())
       if (followed === node && !this.#links.has(id) && !this.#relays.has(id))
         await proposer.propose('edge.met', systemActor, {
@@ -199,6 +201,7 @@ export class EdgeLinks implements Part {
   }
 
   stop(): void {
+    this.#closedAt.stop()
     this.#relays.stop()
     for (const { socket } of this.#links.values()) socket.close(closeCodes.shuttingDown)
   }
@@ -349,7 +352,7 @@ export class EdgeLinks implements Part {
     remote: string
   }): Promise<unknown> {
     const { proposer, logger, clock } = this.#o
-    if (line.isOpen) this.#closedAt.delete(line.id)
+    if (line.isOpen) this.#closedAt.forget((id) => id === line.id)
     else this.#closedAt.set(line.id, clock.now())
     return proposer
       .propose('edge.met', systemActor, line)
