@@ -31,6 +31,7 @@ export const paths = {
   /** All nodes, or one node's page by its name. */
   nodes: (node?: string, tab?: string) =>
     node === undefined || tab === undefined ? withId('/nodes', node) : `${withId('/nodes', node)}&tab=${tab}`,
+  replaceNode: (name: string) => `/nodes?replace=${encodeURIComponent(name)}`,
   /** A tab of the node that serves the page. */
   ownNode: (tab: string) => `/nodes?tab=${tab}`,
   /** The token is in the fragment, which browsers send neither to the node nor in a Referer. */

@@ -23,7 +23,7 @@ interface DirectOnlyProps {
  */
 export function DirectOnly({ node, tab, title, children }: DirectOnlyProps) {
   const cluster = useQuery(trpc.cluster.status.queryOptions()).data
-  const member = cluster?.members.find(({ name }) => name === node)
+  const member = cluster?.members.find(({ nodeId, name }) => name === node || nodeId === node)
   if (member === undefined) return null
   if (member.self) return children
   return (

@@ -5,7 +5,7 @@ import { type Removal, removalOf } from '@holdfast/api/contract/quorum'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Alert, Checkbox, Content } from '@patternfly/react-core'
-import { useState } from 'react'
+import { type ReactNode, useRef, useState } from 'react'
 import { ConfirmDialog } from '../../../components/dialogs/confirm-dialog.tsx'
 import { useToasts } from '../../../components/notice/toasts.tsx'
 import { api } from '../../../lib/api.ts'
@@ -15,13 +15,18 @@ import { doneBy, refreshCluster } from './refresh.ts'
 interface RemoveMemberDialogProps {
   view: ClusterView
   member: ClusterMember
+  /** The steps of a replacement, of which this is one. */
+  progress?: ReactNode
+  /** Called instead of `onClose` after the removal. */
+  onRemoved?: () => void
   onClose: () => void
 }
 
 /** Asks before a member is taken out, with what it means for the quorum. */
-export function RemoveMemberDialog({ view, member, onClose }: RemoveMemberDialogProps) {
+export function RemoveMemberDialog({ view, member, progress, onRemoved, onClose }: RemoveMemberDialogProps) {
   const toasts = useToasts()
   const [isStolen, setStolen] = useState(false)
+  const isRemoved = useRef(false)
   const removal = removalOf(view, member)
   const others = view.members.filter((each) => !each.self && each.url !== null && each.state === 'online')
   return (
@@ -33,10 +38,12 @@ export function RemoveMemberDialog({ view, member, onClose }: RemoveMemberDialog
       run={async () => {
         const by = await api.cluster.remove.mutate({ nodeId: member.nodeId, stolen: isStolen })
         toasts.success(t`${{ name: member.name }} was removed from the cluster`, doneBy(by))
+        isRemoved.current = true
         void refreshCluster()
       }}
-      onClose={onClose}
+      onClose={() => (isRemoved.current && onRemoved ? onRemoved() : onClose())}
     >
+      {progress}
       <Content component="p">
         <Trans>
           The other nodes stop accepting its connections and rotate the keys that it holds. To return, it must
@@ -49,7 +56,7 @@ export function RemoveMemberDialog({ view, member, onClose }: RemoveMemberDialog
         isChecked={isStolen}
         onChange={(_, checked) => setStolen(checked)}
       />
-      <Sizes removal={removal} />
+      {progress === undefined && <Sizes removal={removal} />}
       <div className={css.options}>
         <Risk removal={removal} />
         {member.self && (

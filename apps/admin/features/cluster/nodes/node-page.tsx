@@ -1,7 +1,15 @@
 'use client'
 
 import { t } from '@lingui/core/macro'
-import { Alert, PageSection, Tab, TabContent, Tabs, TabTitleText } from '@patternfly/react-core'
+import {
+  Alert,
+  AlertActionLink,
+  PageSection,
+  Tab,
+  TabContent,
+  Tabs,
+  TabTitleText,
+} from '@patternfly/react-core'
 import { useEffect, useRef } from 'react'
 import { confirmLeave } from '../../../components/dialogs/unsaved-changes.ts'
 import { Link } from '../../../components/link.tsx'
@@ -10,18 +18,20 @@ import { StatusLabel } from '../../../components/status-label.tsx'
 import { changeQuery, usePageQuery } from '../../../lib/navigation/page-query.ts'
 import { paths } from '../../../lib/paths.ts'
 import { nodeKinds } from '../../../live/nodes/node-kinds.ts'
+import { nodesAt } from '../../../live/nodes/node-rows.ts'
 import { useNodes } from '../../../live/nodes/use-nodes.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { nodeTabs } from './node-tabs.tsx'
 
 const contentId = 'node-tab-content'
 
-/** One node of the facility, by subject. */
+/** One node of the facility, by subject. @param name its name or ID */
 export function NodePage({ name }: { name: string }) {
   const nodes = useNodes().rows
   const may = useAllowed()
   const wanted = usePageQuery().get('tab')
-  const node = nodes?.find((each) => each.name === name)
+  const matches = nodesAt(name, nodes ?? [])
+  const node = matches.length === 1 ? matches[0] : undefined
   const tabs = nodeTabs.filter(
     ({ action, kinds }) =>
       may(action) && (kinds === undefined || (node !== undefined && kinds.includes(node.kind))),
@@ -34,15 +44,17 @@ export function NodePage({ name }: { name: string }) {
     if (activeKey !== undefined) activeTitle.current?.scrollIntoView({ block: 'nearest', inline: 'center' })
   }, [activeKey])
   const obstacle =
-    nodes !== undefined && node === undefined
-      ? t`There is no node named ${name}.`
-      : node?.kind === 'relay'
-        ? t`A relay only forwards connections. Its settings and log are on its own machine.`
-        : null
+    matches.length > 1
+      ? t`Several nodes are named ${name}. Choose one.`
+      : nodes !== undefined && node === undefined
+        ? t`There is no node named ${name}.`
+        : node?.kind === 'relay'
+          ? t`A relay only forwards connections. Its settings and log are on its own machine.`
+          : null
   return (
     <>
       <PageHeader
-        title={name}
+        title={node?.name ?? name}
         {...(active && { help: active.help })}
         status={node !== undefined && node.state !== 'online' && <StatusLabel status={node.state} />}
         description={node && t`${{ role: nodeKinds[node.kind] }} · version ${{ version: node.version }}`}
@@ -50,7 +62,23 @@ export function NodePage({ name }: { name: string }) {
       />
       {obstacle !== null && (
         <PageSection hasBodyWrapper={false}>
-          <Alert variant="info" isInline component="h2" title={obstacle} />
+          <Alert
+            variant="info"
+            isInline
+            component="h2"
+            title={obstacle}
+            actionLinks={
+              matches.length > 1 &&
+              matches.map(({ id, kind }) => (
+                <AlertActionLink
+                  key={id}
+                  onClick={() => changeQuery(paths.nodes(id, wanted ?? undefined), { replace: true })}
+                >
+                  {nodeKinds[kind]}
+                </AlertActionLink>
+              ))
+            }
+          />
         </PageSection>
       )}
       {obstacle === null && active !== undefined && (

@@ -83,6 +83,8 @@ function remedyPage({ code, node }: Subject): PageLink {
 
 /** Null if the role may not open the page. */
 export function remedyOf(alert: Subject, role: Role): PageLink | null {
+  if (alert.code === 'node-unreachable' && allowed('cluster.add', role))
+    return { label: t`Check or replace node`, path: paths.replaceNode(alert.node) }
   const page = remedyPage(alert)
   const action = actionOfPage(page.path)
   return action === null || allowed(action, role) ? page : null

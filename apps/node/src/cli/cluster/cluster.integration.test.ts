@@ -8,6 +8,7 @@ import { openDatabase } from '@holdfast/db'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { newPorts, portFlags, TestNodes } from '../../../test/cluster-harness.ts'
 import { command } from '../../../test/command.ts'
+import { freePort } from '../../../test/free-ports.ts'
 import { eventually, ownerName, startNode, type TestNode, testPassword } from '../../../test/harness.ts'
 import { changeClusterDb, type Finished, holdfast } from '../../../test/node-process.ts'
 import { goOnAlone } from '../../machine/console/lost-majority.ts'
@@ -235,6 +236,13 @@ test(
       ),
     )
     expect(output.code).toBe(0)
+    await statusSays(new RegExp(`To replace ${names.lost}:.*cluster remove ${names.lost}.*cluster add`, 's'))
+    const newNode = { address, port: await freePort(), setupCode: 'AAAA-AAAA', nodeName: 'new' }
+    const add = () => cluster.api(kept).cluster.add.mutate(newNode)
+    await expect(add()).rejects.toMatchObject({
+      code: 'conflict',
+      message: expect.stringContaining(`${names.lost} is unavailable`),
+    })
     expect(await run('cluster', 'remove', names.kept, '--yes')).toMatchObject(
       refused(new RegExp(`Without ${names.kept}, only 1 of 2 voters would be available`)),
     )
@@ -242,6 +250,11 @@ test(
       new RegExp(`^${names.lost} is no longer a member \\(done by node\\d \\(leader\\)`),
     )
     await eventually('etcd has two members', async () => (await status(leader)).voters === 2)
+    await cluster.whole([leader, kept])
+    await expect(add()).rejects.toMatchObject({
+      code: 'not-found',
+      message: expect.stringContaining('Check the address and the port'),
+    })
 
     // It was off when it was removed: another member tells it, and then it serves nobody.
     await lost.startAgain()

@@ -216,7 +216,11 @@ async function takeOut(
     stolen: flags.stolen === true,
   })
   if (flags.json) printJson({ nodeId: member.nodeId, by })
-  else print(`${member.name} is no longer a member (${carriedOut(by, view)}).`)
+  else {
+    print(`${member.name} is no longer a member (${carriedOut(by, view)}).`)
+    if (member.state === 'unreachable')
+      print(`To add its replacement: holdfast cluster add ADDRESS --node ${member.name} --setup-code-file -`)
+  }
 }
 
 function consequences(view: ClusterView, member: ClusterMember): string {

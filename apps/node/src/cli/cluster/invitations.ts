@@ -1,4 +1,6 @@
 import { type InvitationView, invitationMinutes } from '@holdfast/api/contract/cluster'
+import { inEnglish } from '@holdfast/api/contract/node-text'
+import { joinBlockedText, unavailableVoters } from '@holdfast/api/contract/replace-node'
 import type { Command } from 'commander'
 import { age, dateTime, print, printJson, printRows, printSecret } from '../output.ts'
 import { openRemote, provenCommand, type RemoteFlags, remoteCommand } from '../remote.ts'
@@ -44,6 +46,7 @@ async function invite(flags: RemoteFlags & { minutes: number }): Promise<void> {
       '  holdfast cluster join --data DIR --node NAME     (prompts for the code)',
       'or open the new node in a browser, choose “Join a facility”, and paste the code there.',
       `To revoke it: holdfast cluster revoke-invitation ${made.id}`,
+      ...unavailableVoters(view).map(({ name }) => inEnglish(joinBlockedText(name))),
     ],
   })
 }

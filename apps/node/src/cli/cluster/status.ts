@@ -5,6 +5,7 @@ import { formerKeysText } from '@holdfast/api/contract/former-keys'
 import { inEnglish } from '@holdfast/api/contract/node-text'
 import type { Pace } from '@holdfast/api/contract/overview'
 import { spareVoters } from '@holdfast/api/contract/quorum'
+import { replacementFollowUp, replacementPreparations } from '@holdfast/api/contract/replace-node'
 import type { Command } from 'commander'
 import { exitCodes } from '../errors.ts'
 import { age, bytes, type Column, clearScreen, count, note, print, printJson, red, table } from '../output.ts'
@@ -101,10 +102,24 @@ export function statusLines(view: ClusterView, nowMs = Date.now()): string[] {
     verdict(view),
     ...table(view.members, columns(view)),
     ...view.members.flatMap((member) => troubles(view, member, nowMs)),
+    ...replacementLines(view),
     ...(formerKeys === null ? [] : [red(inEnglish(formerKeys))]),
     ...paceLines(view.pace),
     ...(open > 0 ? [`${count(open, 'open invitation')}: holdfast cluster invitations`] : []),
   ]
+}
+
+/** For the first member that is unreachable. Without a quorum, the verdict points to the recovery instead. */
+function replacementLines(view: ClusterView): string[] {
+  const lost = view.members.find(({ state, refusal }) => state === 'unreachable' && refusal === undefined)
+  if (lost === undefined || !view.writable) return []
+  const steps = [
+    ...replacementPreparations(view, lost).map(inEnglish),
+    `Remove the failed node first: holdfast cluster remove ${lost.name}`,
+    `Add the new node: holdfast cluster add ADDRESS --node ${lost.name} --setup-code-file -`,
+    inEnglish(replacementFollowUp),
+  ]
+  return [`To replace ${lost.name}:`, ...steps.map((step, index) => `  ${index + 1}. ${step}`)]
 }
 
 function verdict(view: ClusterView): string {

@@ -27,6 +27,13 @@ interface OwnKeys {
   webKey: string
 }
 
+interface EnterOptions {
+  nowMs: number
+  onWait?: (reason: string) => void
+  signal?: AbortSignal
+  retryMs?: number
+}
+
 /**
  * Asks the cluster that issued the code to admit this folder's node, which is not set up, and stores its membership. The node
  * participates from its next start.
@@ -36,7 +43,7 @@ export async function enterCluster(
   folder: DataFolder,
   code: string,
   own: Omit<Candidate, 'nodeId' | 'publicKey' | 'webKey'>,
-  { nowMs, onWait, signal }: { nowMs: number; onWait?: (reason: string) => void; signal?: AbortSignal },
+  { nowMs, onWait, signal, retryMs }: EnterOptions,
 ): Promise<Admission> {
   const { nodeId } = folder.identity
   // The keys are not stored yet: after a crash, the cluster accepts a retry with different keys.
@@ -46,6 +53,7 @@ export async function enterCluster(
     { ...own, nodeId, publicKey: publicKeyText(between.publicKey), webKey: publicKeyText(web.publicKey) },
     onWait,
     signal,
+    retryMs,
   )
   // The folder may be closed by now.
   signal?.throwIfAborted()
@@ -63,19 +71,25 @@ export async function requestAdmission(
   candidate: Candidate,
   onWait: (reason: string) => void = () => {},
   signal?: AbortSignal,
+  retryMs = retryLimitMs,
 ): Promise<Admission> {
   const join = decodeJoinCode(code)
   return await askToJoin(join, ({ cluster }) =>
     patiently(
       () => cluster.admit.mutate({ ...candidate, secret: join.secret }, signal && { signal }),
       onWait,
+      retryMs,
     ),
   )
 }
 
-async function patiently<T>(ask: () => Promise<T>, onWait: (reason: string) => void): Promise<T> {
+async function patiently<T>(
+  ask: () => Promise<T>,
+  onWait: (reason: string) => void,
+  retryMs: number,
+): Promise<T> {
   let told: string | null = null
-  const deadline = performance.now() + retryLimitMs
+  const deadline = performance.now() + retryMs
   for (let tries = 1; ; tries += 1) {
     try {
       return await ask()

@@ -221,12 +221,10 @@ export class Members {
 
   /** etcd adds no member while a voter is down. The new node retries, since the voter may be restarting, and its invitation stays valid. */
   private assertVotersThere({ nodeId, nodeName }: ClusterAdmit): void {
-    const { etcdMembers, attendance } = this.cluster
-    const nodes = [...this.core.directory.nodes.values()]
+    const { nodes } = this.cluster
     // A node that retries is already a learner. If the id or name conflicts with an existing member instead, waiting would not help.
     if (nodes.some(({ id, name }) => id === nodeId || name === nodeName)) return
-    const votes = (id: string) => etcdMembers.some(({ name, learner }) => name === id && !learner)
-    const away = nodes.find(({ id }) => votes(id) && !attendance.isThere(id))
+    const away = unavailableVoter(this.cluster)
     if (away === undefined) return
     throw new HoldfastError(
       'busy',
@@ -365,6 +363,12 @@ export class Members {
       })),
     }
   }
+}
+
+/** A voter that takes no part in Raft, and so keeps every new node from joining. */
+export function unavailableVoter({ nodes, etcdMembers, attendance }: ClusterNode): NodeRecord | undefined {
+  const votes = (id: string) => etcdMembers.some(({ name, learner }) => name === id && !learner)
+  return nodes.find(({ id }) => votes(id) && !attendance.isThere(id))
 }
 
 /** @throws HoldfastError `bad-request` */

@@ -1,10 +1,11 @@
 'use client'
 
 import { type CarriedOut, type ClusterView, clusterAdd } from '@holdfast/api/contract/cluster'
+import { unavailableVoters } from '@holdfast/api/contract/replace-node'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
 import { Button, Content, FormGroup, ModalBody, ModalFooter, Radio } from '@patternfly/react-core'
-import { useState } from 'react'
+import { type ReactNode, useState } from 'react'
 import * as z from 'zod'
 import { Dialog } from '../../../../components/dialogs/dialog.tsx'
 import { FormDialog } from '../../../../components/forms/form-dialog.tsx'
@@ -15,15 +16,17 @@ import { setupCode } from '../../../operations/setup/schemas.ts'
 import { placeSchema } from '../place.ts'
 import { refreshCluster } from '../refresh.ts'
 import { AddProgress } from './add-progress.tsx'
+import { JoinBlocked, type JoinBlockedProps } from './join-blocked.tsx'
 import type { FoundNode } from './waiting-nodes.ts'
 
 const schema = z.object({ place: placeSchema, setupCode, nodeName: clusterAdd.shape.nodeName })
 
-interface AddNodeDialogProps {
-  view: ClusterView
+interface AddNodeDialogProps extends JoinBlockedProps {
   nodes: FoundNode[]
   /** The one whose button was pressed. */
   initial: FoundNode | null
+  /** In a replacement: the removed node's name, the steps, and what to do after the join. */
+  replacing?: { name: string; progress: ReactNode; followUp: ReactNode }
   onInvite: () => void
   onClose: () => void
 }
@@ -33,7 +36,8 @@ const placeOf = (node: FoundNode | null) =>
   node === null ? '' : `${urlHost(node.addresses[0] ?? '')}:${node.port}`
 
 /** Takes in a node by the code on its own screen, and watches until it has a vote. */
-export function AddNodeDialog({ view, nodes, initial, onInvite, onClose }: AddNodeDialogProps) {
+export function AddNodeDialog(props: AddNodeDialogProps) {
+  const { view, nodes, initial, replacing, onInvite, onReplace, onClose } = props
   const [first] = useState(initial ?? nodes[0] ?? null)
   const [picked, setPicked] = useState(first)
   const [added, setAdded] = useState<{ nodeName: string; by: CarriedOut } | null>(null)
@@ -42,8 +46,8 @@ export function AddNodeDialog({ view, nodes, initial, onInvite, onClose }: AddNo
       path: ['nodeName'],
       message: t`Another member already has this name.`,
     }),
-    values: { place: placeOf(first), setupCode: '', nodeName: first?.name ?? '' },
-    refusals: { 'wrong-code': 'setupCode', 'name-taken': 'nodeName' },
+    values: { place: placeOf(first), setupCode: '', nodeName: replacing?.name ?? first?.name ?? '' },
+    refusals: { 'wrong-code': 'setupCode', 'name-taken': 'nodeName', 'not-found': 'place' },
     send: async ({ place, ...node }) => {
       setAdded(await api.cluster.add.mutate({ ...place, ...node }))
       await refreshCluster()
@@ -52,16 +56,18 @@ export function AddNodeDialog({ view, nodes, initial, onInvite, onClose }: AddNo
   const pick = (node: FoundNode | null) => {
     setPicked(node)
     form.setValue('place', placeOf(node))
-    if (node !== null) form.setValue('nodeName', node.name)
+    if (node !== null && replacing === undefined) form.setValue('nodeName', node.name)
     form.clearErrors()
   }
-  if (added !== null) return <Added view={view} added={added} onClose={onClose} />
+  if (added !== null)
+    return <Added view={view} added={added} followUp={replacing?.followUp} onClose={onClose} />
   return (
     <FormDialog
       form={form}
       title={t`Add a node`}
       confirm={t`Add node`}
       variant="medium"
+      isReady={unavailableVoters(view).length === 0}
       actions={
         <Button variant="link" onClick={onInvite} isDisabled={form.isPending}>
           <Trans>Invite by code instead</Trans>
@@ -69,6 +75,8 @@ export function AddNodeDialog({ view, nodes, initial, onInvite, onClose }: AddNo
       }
       onClose={onClose}
     >
+      {replacing?.progress}
+      <JoinBlocked view={view} onReplace={onReplace} />
       {nodes.length > 0 ? (
         <FormGroup role="radiogroup" label={t`Node`} fieldId="add-node-which">
           {nodes.map((node) => (
@@ -127,14 +135,20 @@ export function AddNodeDialog({ view, nodes, initial, onInvite, onClose }: AddNo
 interface AddedProps {
   view: ClusterView
   added: { nodeName: string; by: CarriedOut }
+  followUp: ReactNode
   onClose: () => void
 }
 
-function Added({ view, added, onClose }: AddedProps) {
+function Added({ view, added, followUp, onClose }: AddedProps) {
   return (
     <Dialog title={t`Add a node`} variant="medium" onClose={onClose}>
       <ModalBody>
         <AddProgress view={view} name={added.nodeName} by={added.by} />
+        {followUp && (
+          <Content component="p" className="hf-gap-above">
+            {followUp}
+          </Content>
+        )}
       </ModalBody>
       <ModalFooter>
         <Button onClick={onClose}>

@@ -18,6 +18,7 @@ import { useToasts } from '../../../../components/notice/toasts.tsx'
 import { api, trpc } from '../../../../lib/api.ts'
 import { formatDuration } from '../../../../lib/format.ts'
 import { doneBy, refreshCluster } from '../refresh.ts'
+import { JoinBlocked, type JoinBlockedProps } from './join-blocked.tsx'
 
 const lives = [
   { value: 15, label: t`15 minutes` },
@@ -32,7 +33,7 @@ type InvitationMade = Awaited<ReturnType<typeof api.cluster.invite.mutate>>
 const command = 'holdfast cluster join --data DIR --node NAME'
 
 /** Makes a code with which one node may join; for nodes that discovery cannot see, or that are joined by somebody else. */
-export function InviteDialog({ onClose }: { onClose: () => void }) {
+export function InviteDialog({ view, onReplace, onClose }: JoinBlockedProps & { onClose: () => void }) {
   const [made, setMade] = useState<InvitationMade | null>(null)
   const form = useSchemaForm({
     schema: clusterInvite.required(),
@@ -51,6 +52,7 @@ export function InviteDialog({ onClose }: { onClose: () => void }) {
       variant="medium"
       onClose={onClose}
     >
+      <JoinBlocked view={view} onReplace={onReplace} />
       <Content component="p">
         <Trans>
           The code can be used once, by 1 new node. Anyone who has it can add a machine to the cluster, so

@@ -1,14 +1,16 @@
 'use client'
 import { t } from '@lingui/core/macro'
 import { PageSection } from '@patternfly/react-core'
-import { useCallback, useState } from 'react'
+import { useCallback, useEffect, useState } from 'react'
 import { FailureAlert } from '../../../../components/failures/failure-alert.tsx'
 import { Link } from '../../../../components/link.tsx'
 import { PageHeader } from '../../../../components/page/page-header.tsx'
 import { StatusLabel } from '../../../../components/status-label.tsx'
 import { failureOf } from '../../../../lib/errors.ts'
+import { changeQuery, usePageQuery } from '../../../../lib/navigation/page-query.ts'
 import { paths } from '../../../../lib/paths.ts'
 import { useNodeName } from '../../../../session/use-node-name.ts'
+import { useAllowed } from '../../../../session/use-session.ts'
 import { FormerKeysAlert } from '../../membership/former-keys-alert.tsx'
 import { AddMenu } from './add-menu.tsx'
 import { ClusterRestart, type Restart } from './cluster-restart.tsx'
@@ -26,6 +28,15 @@ export function FacilityPage() {
   const [restart, setRestart] = useState<Restart | null>(null)
   const endRestart = useCallback(() => setRestart(null), [])
   const { cluster, lastAt, isStale, error } = facility
+  const mayReplace = useAllowed()('cluster.add')
+  const toReplace = usePageQuery().get('replace')
+  // An alert links here. The parameter is used once, so that it does not apply to the new node of the same name.
+  useEffect(() => {
+    if (toReplace === null || cluster === undefined) return
+    const member = cluster.members.find((each) => each.name === toReplace)
+    if (member !== undefined && mayReplace) setTask({ kind: 'replace', member })
+    changeQuery(paths.nodes(), { replace: true })
+  }, [toReplace, cluster, mayReplace])
   const isInVerdict = isStale && error !== null && failureOf(error).code === 'unreachable'
   return (
     <>

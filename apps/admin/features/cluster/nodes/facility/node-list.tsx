@@ -9,6 +9,7 @@ import { SearchedTable } from '../../../../components/tables/searched-table.tsx'
 import { formatMs } from '../../../../lib/format.ts'
 import { changeQuery } from '../../../../lib/navigation/page-query.ts'
 import { paths } from '../../../../lib/paths.ts'
+import { referenceTo } from '../../../../live/nodes/node-rows.ts'
 import { useNodeName } from '../../../../session/use-node-name.ts'
 import { useAllowed } from '../../../../session/use-session.ts'
 import { EdgeFacts } from '../../../network/edges/edge-facts.tsx'
@@ -27,12 +28,12 @@ export function NodeList({ nodes, cluster, onTask }: TaskProps & { nodes: Facili
       title: t`Node`,
       modifier: 'breakWord',
       sort: ({ name }) => name,
-      cell: ({ name, edge }) => (
+      cell: ({ id, name, edge }) => (
         <>
           {edge?.state === 'invited' ? (
             name
           ) : (
-            <Link className={css.name} href={paths.nodes(name)}>
+            <Link className={css.name} href={paths.nodes(referenceTo({ id, name }, nodes))}>
               {name}
             </Link>
           )}{' '}
@@ -50,7 +51,9 @@ export function NodeList({ nodes, cluster, onTask }: TaskProps & { nodes: Facili
     { key: 'address', title: t`Address`, modifier: 'breakWord', cell: ({ address }) => address || '–' },
     { key: 'version', title: t`Version`, modifier: 'nowrap', cell: ({ version }) => version || '–' },
   ]
-  const actions = ({ name, kind, member, edge }: FacilityNode) => {
+  const actions = (node: FacilityNode) => {
+    const { kind, member, edge } = node
+    const name = referenceTo(node, nodes)
     const item = (action: Action, title: string, onClick: () => void, isDisabled = false) =>
       may(action) ? [{ title, onClick, isDisabled }] : []
     const write = (action: Action, title: string, task: Task) =>
@@ -63,6 +66,7 @@ export function NodeList({ nodes, cluster, onTask }: TaskProps & { nodes: Facili
       kind === 'member' &&
         member?.self &&
         write('cluster.setAddress', t`Change address…`, { kind: 'address', member }),
+      member?.state === 'unreachable' && write('cluster.add', t`Replace…`, { kind: 'replace', member }),
       member && cluster.members.length > 1 && write('cluster.remove', t`Remove…`, { kind: 'remove', member }),
       edge && write('edges.line', t`Link settings…`, { kind: 'link', edge }),
       edge && write('edges.remove', t`Remove…`, { kind: 'remove-edge', edge }),

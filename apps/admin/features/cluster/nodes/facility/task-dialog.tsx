@@ -14,13 +14,14 @@ import { InviteDialog } from '../../membership/join/invite-dialog.tsx'
 import type { FoundNode } from '../../membership/join/waiting-nodes.ts'
 import { RecoveryWizard } from '../../membership/recovery-wizard.tsx'
 import { RemoveMemberDialog } from '../../membership/remove-member-dialog.tsx'
+import { ReplaceMemberDialog } from '../../membership/replace-member-dialog.tsx'
 import type { Restart } from './cluster-restart.tsx'
 
 export type Task =
   | { kind: 'create' | 'invite' | 'invite-edge' | 'recover' }
   | { kind: 'add'; node?: FoundNode }
   | { kind: 'restart'; name: string }
-  | { kind: 'address' | 'remove'; member: ClusterMember }
+  | { kind: 'address' | 'remove' | 'replace'; member: ClusterMember }
   | { kind: 'link' | 'remove-edge'; edge: EdgeView }
 
 export interface TaskProps {
@@ -40,6 +41,8 @@ export function TaskDialog({ task, cluster, found, onTask, onRestart }: TaskDial
     close()
     onRestart({ kind, generation: cluster.generation })
   }
+  const invite = () => onTask({ kind: 'invite' })
+  const replace = (member: ClusterMember) => onTask({ kind: 'replace', member })
   switch (task.kind) {
     case 'create':
       return (
@@ -57,12 +60,13 @@ export function TaskDialog({ task, cluster, found, onTask, onRestart }: TaskDial
           view={cluster}
           nodes={found}
           initial={task.node ?? null}
-          onInvite={() => onTask({ kind: 'invite' })}
+          onInvite={invite}
+          onReplace={replace}
           onClose={close}
         />
       )
     case 'invite':
-      return <InviteDialog onClose={close} />
+      return <InviteDialog view={cluster} onReplace={replace} onClose={close} />
     case 'invite-edge':
       return <EdgeInviteDialog onClose={close} />
     case 'restart':
@@ -71,6 +75,18 @@ export function TaskDialog({ task, cluster, found, onTask, onRestart }: TaskDial
       return <AddressDialog member={task.member} onClose={close} />
     case 'remove':
       return <RemoveMemberDialog view={cluster} member={task.member} onClose={close} />
+    case 'replace':
+      return (
+        <ReplaceMemberDialog
+          key={task.member.nodeId}
+          view={cluster}
+          member={task.member}
+          found={found}
+          onInvite={invite}
+          onReplace={replace}
+          onClose={close}
+        />
+      )
     case 'link':
       return <LineDialog edge={task.edge} onClose={close} />
     case 'remove-edge':

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { UnreachableError } from '@holdfast/api/client/errors'
 import type { Caller, Origin } from '@holdfast/api/contract/calls'
 import type {
   Admission,
@@ -25,7 +26,9 @@ import {
   clusterRequest,
 } from '@holdfast/api/contract/cluster'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import type { Pace } from '@holdfast/api/contract/overview'
+import { joinBlockedText } from '@holdfast/api/contract/replace-node'
 import * as z from 'zod'
 import type { ClusterNode } from '../../../cluster/cluster-node.ts'
 import { encodeJoinCode } from '../../../cluster/join/join-code.ts'
@@ -36,7 +39,7 @@ import { stolenReason } from '../../../cluster/key-rotation/former-keys.ts'
 import { hurryCall } from '../../../cluster/key-rotation/rotation.ts'
 import { codeMembers } from '../../../cluster/membership/client-addresses.ts'
 import { inviteKeyHolder } from '../../../cluster/membership/key-holder.ts'
-import { Members } from '../../../cluster/membership/members.ts'
+import { Members, unavailableVoter } from '../../../cluster/membership/members.ts'
 import { clusterView, unknownInvitation, whyNotInvited } from '../../../cluster/membership/view.ts'
 import { rejoinCall } from '../../../cluster/raft-safety/raft-check.ts'
 import { type PendingRecovery, writePendingRecovery } from '../../../cluster/recovery/pending-recovery.ts'
@@ -50,7 +53,7 @@ import { sharedAddressOf } from '../../../state/shared-address.ts'
 import { fingerprint } from '../../../trust/certificates.ts'
 import { refuseEdge } from '../../../trust/edge-mark.ts'
 import { notRoot, takeProof } from '../../../trust/local-proof.ts'
-import { Newcomer, type NewcomerOptions, reached } from './newcomer.ts'
+import { Newcomer, type NewcomerOptions } from './newcomer.ts'
 
 /** Life of the invitation that a found node gets with the offer. */
 const offerMinutes = 10
@@ -146,15 +149,26 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
   }
 
   async add(value: ClusterAdd, caller: Caller): Promise<{ nodeName: string; by: CarriedOut }> {
-    const { core } = this.o
+    const { core, cluster } = this.o
+    const away = unavailableVoter(cluster)
+    if (away !== undefined && cluster.log.writable)
+      throw new HoldfastError('conflict', joinBlockedText(away.name))
     const origin = httpsUrl(value.address, value.port)
+    const noNode = (cause: unknown): never => {
+      if (cause instanceof HoldfastError) throw cause
+      throw new HoldfastError(
+        'not-found',
+        msg`No Holdfast node answers at ${origin}. Check the address and the port, and that the new node is running.`,
+        { cause },
+      )
+    }
     // The client of the API is for nodes that meet others for the first time.
     const { createNodeFetch, fetchUntrustedCa } = await import('@holdfast/api/client/node')
     const { createApi } = await import('@holdfast/api/client/api')
-    const ca = await reached(fetchUntrustedCa(origin))
+    const ca = await fetchUntrustedCa(origin).catch(noNode)
     using fetch = createNodeFetch({ ca, checkNode: refuseEdge })
     const stranger = createApi({ urls: [origin], fetch })
-    if ((await stranger.setup.state.query()).setUp)
+    if ((await stranger.setup.state.query().catch(noNode)).setUp)
       throw new HoldfastError(
         'already-set-up',
         `The node at ${origin} is already set up and cannot be added.`,
@@ -176,7 +190,12 @@ export class MemberCluster extends Newcomer<MemberClusterOptions> implements Clu
     } catch (error) {
       // Nobody may use the invitation later. If the node has used it already, it is a member.
       await this.revokeInvitation({ id }, caller).catch(() => {})
-      throw error
+      if (!(error instanceof UnreachableError)) throw error
+      throw new HoldfastError(
+        'conflict',
+        msg`The node at ${origin} stopped answering before it had joined. Check that it can reach the cluster's nodes, and see its log.`,
+        { cause: error },
+      )
     }
     return { nodeName: value.nodeName, by }
   }

@@ -2,6 +2,7 @@ import { UnreachableError } from '@holdfast/api/client/errors'
 import type { Origin } from '@holdfast/api/contract/calls'
 import type { ClusterJoin, ClusterOffer } from '@holdfast/api/contract/cluster'
 import { HoldfastError } from '@holdfast/api/contract/errors'
+import { msg } from '@holdfast/api/contract/node-text'
 import { isEdgeCode } from '../../../cluster/join/join-code.ts'
 import { openCode } from '../../../cluster/join/sealed-code.ts'
 import { assertMemberServices } from '../../../cluster/membership/member-services.ts'
@@ -20,7 +21,12 @@ export interface NewcomerOptions {
   restart: (reason: string) => void
 }
 
+/** A user who waits for the join must get the cluster's reason before their request times out. */
+const attendedMs = 20_000
+
 interface JoinOptions {
+  /** How long to retry while the cluster does not admit the node yet. */
+  retryMs?: number
   address?: string | undefined
   /** Told why the cluster does not admit the node yet. */
   onWait?: (reason: string) => void
@@ -39,7 +45,7 @@ export class Newcomer<Options extends NewcomerOptions> {
     const { core } = this.o
     this.assertNotSetUp()
     core.setupCode.check(value.setupCode, origin.remote)
-    return this.joinWith(value.code, value.nodeName, { address: value.address })
+    return this.joinWith(value.code, value.nodeName, { address: value.address, retryMs: attendedMs })
   }
 
   async offer(value: ClusterOffer, origin: Origin): Promise<{ proof: string; facility: string }> {
@@ -48,7 +54,7 @@ export class Newcomer<Options extends NewcomerOptions> {
     const { code: setupCode, forgive } = core.setupCode.attempt(origin.remote)
     const { code, proof } = await openCode(value, setupCode, core.folder.caFingerprint.hex)
     forgive()
-    const { facility } = await this.joinWith(code, value.nodeName)
+    const { facility } = await this.joinWith(code, value.nodeName, { retryMs: attendedMs })
     return { proof, facility }
   }
 
@@ -104,9 +110,12 @@ export class Newcomer<Options extends NewcomerOptions> {
 }
 
 /** Tells the caller, and not only the log, that a node cannot be reached. */
-export function reached<T>(work: Promise<T>): Promise<T> {
+function reached<T>(work: Promise<T>): Promise<T> {
   return work.catch((cause: unknown) => {
-    if (cause instanceof UnreachableError) throw new HoldfastError('busy', `${cause.message}.`, { cause })
+    if (cause instanceof UnreachableError)
+      throw new HoldfastError('conflict', msg`The new node cannot reach the facility: ${cause.message}.`, {
+        cause,
+      })
     throw cause
   })
 }
