@@ -17,6 +17,7 @@ import type { SiteFiles } from '../services/files/site/site-files.ts'
 import type { Budgets } from '../services/messaging/budgets/budgets.ts'
 import type { RefusedPosts } from '../services/messaging/tokens/refused-posts.ts'
 import type { KeptBackup } from '../services/operations/backup/kept-backups.ts'
+import type { ConnectionRefusal } from './limits/refusal-alert.ts'
 import type { CoreProxy, WorkerProxy } from './proxy/upstream.ts'
 import type { ScrapeAlert } from './server/scrape-alert.ts'
 
@@ -169,6 +170,8 @@ export interface HttpDependencies {
   metricsToken: Secret | null
   /** Whether this is the metrics token that was generated through the API. */
   isGeneratedMetricsToken?: (token: string) => boolean
+  /** Hears of each connection that a limit in the settings refuses. */
+  onConnectionLimit?: (refusal: ConnectionRefusal) => void
   /** Hears whether each request for /metrics was served. */
   scrapes?: Pick<ScrapeAlert, 'served' | 'refused'>
   refusedPosts?: Pick<RefusedPosts, 'accepted' | 'refused' | 'unavailable'>

@@ -35,6 +35,7 @@ import { embeddedAuthority } from '../upgrade/embedded-authority.ts'
 import { builtUi } from './built-ui.ts'
 import type { HttpDependencies, Readiness, TlsMaterial } from './dependencies.ts'
 import { keptOut, noFacility } from './errors.ts'
+import { refusalAlert } from './limits/refusal-alert.ts'
 import { ServiceRequests } from './proxy/service-requests.ts'
 import { HttpServer } from './server/http-server.ts'
 import { ScrapeAlert } from './server/scrape-alert.ts'
@@ -239,6 +240,7 @@ export class Web implements Part {
       metricsToken,
       isGeneratedMetricsToken: (token) => isMetricsToken(this.#o.values, token),
       scrapes: this.#scrapes,
+      onConnectionLimit: refusalAlert(core),
       refusedPosts: this.#refusedPosts,
       domain: () => directory.settings.get('domain'),
       wellKnown: () => ({

@@ -283,6 +283,17 @@ export const alertCodes = [
     action: 'Fix the cause that it names, and check the equipment for missed alarms.',
   },
   {
+    codes: ['connection-limit:SETTING'],
+    cause: 'The node has refused connections because of `maxConnections` or `maxConnectionsPerAddress`.',
+    action: '[Raise the limit](../operating/node-settings.md). Clears after 1 hour without a refusal.',
+  },
+  {
+    codes: ['settings-reverted'],
+    cause: 'The node could not start with new settings, or nobody confirmed them in time.',
+    action:
+      'Change them again, restart the node and [confirm them](../operating/node-settings.md#settings-on-trial). Clears at the next confirmation, or after 1 day.',
+  },
+  {
     codes: ['input-port'],
     cause: "An input's port could not be opened at the start.",
     action:

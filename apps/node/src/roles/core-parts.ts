@@ -87,8 +87,8 @@ export function coreParts(
   { lost, files, fileCopies, backups, pagerFeed, intake, heartbeatAlarms, edges, isReachable }: RoleParts,
 ): (Part | false)[] {
   const { core } = shared
-  const nodeConfig = nodeConfigPart(shared, intake)
   const powerAudit = new PowerAudit(core)
+  const nodeConfig = nodeConfigPart({ ...shared, restart: options.restart }, intake)
   return [
     new Timekeeper(core),
     machinePart({ ...shared, powerAudit }),

@@ -153,7 +153,7 @@ export async function edge(
   const web: Web = new Web(shared, { pagerFeed, listeningSockets, remoteCore: requests, ...routes })
   defineNodeFolders(shared)
   const members = () => [...core.directory.nodes.values()]
-  const nodeConfig = nodeConfigPart(shared, alarms?.intake ?? null)
+  const nodeConfig = nodeConfigPart({ ...shared, restart: service.restart }, alarms?.intake ?? null)
   const updater = new SiteUpdater({
     clock,
     paths: updatePaths(folder),

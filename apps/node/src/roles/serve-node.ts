@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import type { Config, ConfigInput } from '../config/config.ts'
 import { type Environment, readEnvironment } from '../config/env.ts'
+import { leaveFallbackSettings, takeFallbackSettings } from '../config/fallback-settings.ts'
 import { loadConfig } from '../config/load-config.ts'
 import { coreAddress } from '../data/core-address.ts'
 import { openDataFolder } from '../data/data-folder.ts'
@@ -46,7 +47,8 @@ export interface ServingNode {
 export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
   const environment = readEnvironment()
   const readConfig = () => loadConfig({ flags, variables: environment.holdfast })
-  const config = await readConfig()
+  const fallback = await takeFallbackSettings(flags, environment.holdfast)
+  const config = await readConfig().catch((error: unknown) => fallback ?? Promise.reject(error))
   const logFiles = new LogFiles()
   process.on('uncaughtExceptionMonitor', (error) => logFiles.writeFatal('the node crashed', error))
   process.on('exit', () => logFiles.flushAtExit())
@@ -57,11 +59,12 @@ export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
     logger,
   })
   const serving = new Serving(config, { flags, environment, logger, logFiles, readConfig })
-  const { port, caFingerprint, setupCode } = await serving.start().catch((error: unknown) => {
+  const started = fallback === null ? serving.start() : serving.startOrFallBack(fallback)
+  const { host, port, caFingerprint, setupCode } = await started.catch((error: unknown) => {
     logFiles.writeFatal('the node could not start', error)
     throw error
   })
-  const url = urlOf(config.host, port)
+  const url = urlOf(host, port)
   if (logger.isLevelEnabled('info')) logFiles.writeStarted({ version, url })
   process.on('SIGUSR2', () => void serving.setBack())
   enableMemoryReducer()
@@ -69,7 +72,7 @@ export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
   return {
     url,
     port,
-    host: config.host,
+    host,
     caFingerprint,
     setupCode,
     findsFacility: config.setupFile !== null || config.clusterNodes.length > 0,
@@ -88,7 +91,7 @@ export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
 const loggerFor = ({ logLevel: level, logFormat }: Config, copy: LogFiles): Logger =>
   createLogger(logFormat === 'auto' ? { level, copy } : { level, copy, readable: logFormat === 'text' })
 
-type Started = Pick<ServingNode, 'port' | 'caFingerprint' | 'setupCode'>
+type Started = Pick<ServingNode, 'host' | 'port' | 'caFingerprint' | 'setupCode'>
 
 interface ServingOptions {
   flags: ConfigInput
@@ -139,7 +142,8 @@ class Serving {
       // A port that was chosen stays the same over restarts.
       this.config = { ...config, port }
       const caFingerprint = node.caFingerprint ?? folder.caFingerprint.colons
-      return { port: node.managedPort?.() ?? port, caFingerprint, setupCode: await node.setupCode() }
+      const setupCode = await node.setupCode()
+      return { host: config.host, port: node.managedPort?.() ?? port, caFingerprint, setupCode }
     } catch (error) {
       await node.role.stop()
       throw error
@@ -240,12 +244,16 @@ class Serving {
       this.fail(error)
     }
     // Sockets of the service manager are handed out once for each process.
-    if (this.environment.listeningSockets.length > 0) process.exit(startAgainStatus)
+    if (this.environment.listeningSockets.length === 0) return
+    await leaveFallbackSettings(this.config).catch((err: unknown) =>
+      this.logger.error({ err }, 'the running settings could not be saved as a fallback'),
+    )
+    process.exit(startAgainStatus)
   }
 
   private async startAgain(): Promise<void> {
     try {
-      await this.startWithNewSettings()
+      await this.startOrFallBack(this.config)
     } catch (error) {
       // It waited for another process when it was told to stop.
       if (!this.stopping.signal.aborted) this.fail(error)
@@ -253,12 +261,11 @@ class Serving {
   }
 
   /** Reads the settings again. If the node cannot start with them, it starts with the previous ones. */
-  private async startWithNewSettings(): Promise<void> {
-    const previous = this.config
+  async startOrFallBack(previous: Config): Promise<Started> {
     try {
       const config = await this.readConfig()
       this.use({ ...config, port: config.port === 0 ? previous.port : config.port })
-      await this.start()
+      return await this.start()
     } catch (error) {
       const isSame = this.config !== previous && isDeepStrictEqual(this.config, previous)
       if (isSame || this.stopping.signal.aborted) throw error
@@ -267,7 +274,7 @@ class Serving {
         { err: error },
         'the node cannot start with its new settings and uses the previous ones',
       )
-      await this.start()
+      return await this.start()
     }
   }
 

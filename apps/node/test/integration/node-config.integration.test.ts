@@ -13,6 +13,7 @@ import { configKeys } from '../../src/config/config.ts'
 import { runCommand } from '../command.ts'
 import { freePort } from '../free-ports.ts'
 import { eventually, ownerName, startNode, type TestNode, testPassword } from '../harness.ts'
+import { restart } from './restart-steps.ts'
 
 const here = '127.0.0.1'
 let node: TestNode
@@ -76,6 +77,18 @@ test('the command line lists every setting with its source, and changes one', as
   })
   const audit = JSON.stringify(await node.owner.api.audit.search.query({ action: 'settings.node-changed' }))
   expect(audit).toMatch(/hstsSeconds.{1,20}(before\W+null\W+after\W+60|after\W+60\W+before\W+null)/)
+
+  await set('requestTimeoutMs', 55_000)
+  expect((await holdfast('node', 'restart')).err).toContain('confirmed the new settings: requestTimeoutMs')
+  expect((await api().get.query()).trial).toBeNull()
+  await set('requestTimeoutMs', null)
+  await restart(node.owner.api, 'node1')
+  expect(await setting('requestTimeoutMs')).toMatchObject({ value: 60_000 })
+  await api().revert.mutate({})
+  await eventually('the previous value', async () => {
+    const row = await setting('requestTimeoutMs').catch(() => null)
+    return row?.value === 55_000
+  })
 })
 
 test.each([
@@ -103,7 +116,7 @@ test('of 2 concurrent edits of a setting one is rejected; edits of different set
   const results = await Promise.allSettled([
     set('maxConnectionsPerAddress', 500, '1000'),
     set('maxConnectionsPerAddress', 600, '1000'),
-    set('requestTimeoutMs', 50_000, '60000'),
+    set('requestTimeoutMs', 50_000, '55000'),
   ])
   const rejected = results.filter((result) => result.status === 'rejected')
   expect(rejected.map(({ reason }) => reason.message)).toEqual([

@@ -32,6 +32,16 @@ export const nodeSettingSchema = z.object({
 })
 export type NodeSetting = z.infer<typeof nodeSettingSchema>
 
+/** Time from the node's start in which new settings must be confirmed. It covers a sign-in at a new address. */
+export const settingsTrialMs = 5 * 60_000
+
+const settingsTrialSchema = z.object({
+  keys: z.array(z.string().max(64)).max(64),
+  /** Null: the trial begins at the next start. */
+  remainingMs: z.number().nullable(),
+})
+export type SettingsTrialView = z.infer<typeof settingsTrialSchema>
+
 export const nodeConfigViewSchema = z.object({
   node: z.string(),
   settings: z.array(nodeSettingSchema),
@@ -40,8 +50,21 @@ export const nodeConfigViewSchema = z.object({
   texts: optionalTexts,
   /** When the generated metrics token was created; null: there is none. */
   metricsTokenCreatedAt: z.number().nullable(),
+  /** The changes that are reverted unless someone confirms them. */
+  trial: settingsTrialSchema.nullish(),
 })
 export type NodeConfigView = z.infer<typeof nodeConfigViewSchema>
+
+/** The origin at which a client that reaches a node at `url` finds it after its next restart. */
+export function originAfterRestart(url: string, settings: readonly NodeSetting[]): string {
+  const next = new URL(url)
+  const pending = (name: string) => settings.find(({ key, restartPending }) => key === name && restartPending)
+  const [port, host] = [pending('port'), settingText(pending('host')?.configured ?? '::')]
+  // Another port belongs to a proxy or to socket activation, and stays.
+  if (port?.value === Number(next.port || 443)) next.port = settingText(port.configured)
+  if (host !== '::' && host !== '0.0.0.0') next.hostname = host.includes(':') ? `[${host}]` : host
+  return next.origin
+}
 
 /** A value in the notation of flags and variables. */
 export const settingText = (value: SettingValue): string =>
@@ -136,6 +159,10 @@ export type InputsView = z.infer<typeof inputsViewSchema>
 export interface NodeConfigApi {
   get(target: NodeTarget): Promise<NodeConfigView>
   set(change: NodeTarget & SettingChange, caller: Caller): Promise<NodeSetting>
+  /** Keeps the settings on trial. */
+  confirm(target: NodeTarget, caller: Caller): Promise<void>
+  /** Restarts the node with the settings that it had before the trial. */
+  revert(target: NodeTarget, caller: Caller): Promise<void>
   inputs(target: NodeTarget): Promise<InputsView>
   /** Replaces the generated token. Only its hash is stored. */
   createMetricsToken(target: NodeTarget, caller: Caller): Promise<{ token: string }>

@@ -15,6 +15,8 @@ export const systemPolicy = {
   'nodeConfig.get': { who: [...nodeAdmins, 'security'], result: 'shows' },
   'nodeConfig.inputs': { who: [...nodeAdmins, 'security'], result: 'shows' },
   'nodeConfig.set': { who: nodeAdmins, result: 'runs' },
+  'nodeConfig.confirm': { who: nodeAdmins, result: 'runs' },
+  'nodeConfig.revert': { who: nodeAdmins, result: 'runs' },
   'nodeConfig.createMetricsToken': { who: nodeAdmins, result: 'runs' },
   'nodeConfig.revokeMetricsToken': { who: [...nodeAdmins, 'security'], result: 'runs' },
   // Logs and charts.

@@ -9,6 +9,8 @@ export const nodeConfig = router({
   set: procedure
     .input(nodeSettingChange)
     .mutation(({ ctx, input }) => ctx.services.nodeConfig.set(input, ctx.caller)),
+  confirm: onNode.mutation(({ ctx, input }) => ctx.services.nodeConfig.confirm(input, ctx.caller)),
+  revert: onNode.mutation(({ ctx, input }) => ctx.services.nodeConfig.revert(input, ctx.caller)),
   inputs: onNode.query(({ ctx, input }) => ctx.services.nodeConfig.inputs(input)),
   createMetricsToken: procedure
     .input(nodeTarget)

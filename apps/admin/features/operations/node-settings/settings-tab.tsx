@@ -8,8 +8,12 @@ import { Alert, ExpandableSection, SearchInput, Stack, Switch, Title } from '@pa
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { QueryState } from '../../../components/failures/query-state.tsx'
+import { useNow } from '../../../components/hooks/use-now.ts'
 import { Link } from '../../../components/link.tsx'
-import { trpc } from '../../../lib/api.ts'
+import { useToasts } from '../../../components/notice/toasts.tsx'
+import { TrialAlert } from '../../../components/trial-alert.tsx'
+import { api, queryClient, trpc } from '../../../lib/api.ts'
+import { clockOffsetMs } from '../../../lib/clock.ts'
 import { polling } from '../../../lib/connection/polling.ts'
 import { paths } from '../../../lib/paths.ts'
 import { RenderedText } from '../../../live/use-node-text.ts'
@@ -36,7 +40,7 @@ export function SettingsTab({ node }: { node: string }) {
   const [dialog, setDialog] = useState<{ kind: 'edit' | 'reset'; setting: LabelledSetting } | null>(null)
   const state = <QueryState query={config} loading={t`Loading`} height="16rem" />
   if (config.data === undefined) return state
-  const { fileError } = config.data
+  const { fileError, trial } = config.data
   const settings = withLabels(config.data.settings)
   const isFiltered = isChangedOnly || search.trim() !== ''
   const groups = groupSettings(isChangedOnly ? settings.filter(isChanged) : settings, search)
@@ -81,6 +85,13 @@ export function SettingsTab({ node }: { node: string }) {
           <Trans>Correct it on the machine before the node restarts.</Trans>
         </Alert>
       )}
+      {trial?.remainingMs != null && (
+        <SettingsOnTrial
+          node={node}
+          settings={settings.filter(({ key }) => trial.keys.includes(key))}
+          endsAt={config.dataUpdatedAt + trial.remainingMs}
+        />
+      )}
       <PendingRestart node={node} settings={settings} />
       <div className={css.filters}>
         <SearchInput
@@ -116,6 +127,36 @@ export function SettingsTab({ node }: { node: string }) {
 }
 
 const isChanged = ({ source, restartPending }: LabelledSetting) => source !== 'default' || restartPending
+
+/** @param endsAt by the browser's clock */
+function SettingsOnTrial({
+  node,
+  settings,
+  endsAt,
+}: {
+  node: string
+  settings: LabelledSetting[]
+  endsAt: number
+}) {
+  const may = useAllowed()
+  const toasts = useToasts()
+  const seconds = Math.max(0, Math.round((endsAt - useNow() + clockOffsetMs()) / 1000))
+  const names = settings.map(({ label }) => label.name).join(', ')
+  const decide = async (decision: 'confirm' | 'revert') => {
+    await api.nodeConfig[decision].mutate({ node })
+    toasts.success(decision === 'confirm' ? t`The new settings are confirmed` : t`${node} is restarting`)
+    await queryClient.invalidateQueries(trpc.nodeConfig.get.queryFilter({ node }))
+  }
+  return (
+    <TrialAlert
+      title={t`Confirm the new settings`}
+      seconds={seconds}
+      decide={may('nodeConfig.confirm') ? decide : null}
+    >
+      <p>{t`These settings are on trial: ${names}.`}</p>
+    </TrialAlert>
+  )
+}
 
 function PendingRestart({ node, settings }: { node: string; settings: LabelledSetting[] }) {
   const pending = settings.filter(({ restartPending }) => restartPending)

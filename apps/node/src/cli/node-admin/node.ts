@@ -2,7 +2,7 @@ import { Command } from 'commander'
 import { nodeJobsCommand } from './jobs.ts'
 import { nodeLogsCommand, nodeSupportBundleCommand } from './logs.ts'
 import { nodeRestartCommand } from './restart.ts'
-import { nodeSetCommand, nodeSettingsCommand, nodeUnsetCommand } from './settings.ts'
+import { nodeConfirmCommand, nodeSetCommand, nodeSettingsCommand, nodeUnsetCommand } from './settings.ts'
 import { nodeStatusCommand } from './status.ts'
 
 export function nodeCommand(): Command {
@@ -12,6 +12,7 @@ export function nodeCommand(): Command {
     .addCommand(nodeSettingsCommand())
     .addCommand(nodeSetCommand())
     .addCommand(nodeUnsetCommand())
+    .addCommand(nodeConfirmCommand())
     .addCommand(nodeLogsCommand())
     .addCommand(nodeSupportBundleCommand())
     .addCommand(nodeRestartCommand())

@@ -29,6 +29,21 @@ export function nodeUnsetCommand(): Command {
     .action((key: string, flags: NodeFlags) => change(key, null, flags))
 }
 
+export function nodeConfirmCommand(): Command {
+  return onNode('confirm')
+    .description('Keep the settings on trial. `holdfast node restart` does this by itself.')
+    .action(confirm)
+}
+
+async function confirm(flags: NodeFlags): Promise<void> {
+  await using remote = await openRemote(flags)
+  const { node, trial } = await remote.api.nodeConfig.get.query({ node: flags.node })
+  if (trial) await remote.api.nodeConfig.confirm.mutate({ node })
+  const confirmed = trial?.keys ?? []
+  if (flags.json) printJson({ node, confirmed })
+  else print(trial ? `Confirmed: ${confirmed.join(', ')}.` : `${node} has no settings on trial.`)
+}
+
 function stateOf({ restartPending, configured, locked }: NodeSetting): string | null {
   if (restartPending) return `after restart: ${settingText(configured) || 'not set'}`
   return locked ? 'locked' : null
@@ -36,8 +51,10 @@ function stateOf({ restartPending, configured, locked }: NodeSetting): string | 
 
 async function list(flags: NodeFlags): Promise<void> {
   await using remote = await openRemote(flags)
-  const { settings, fileError } = await remote.api.nodeConfig.get.query({ node: flags.node })
+  const { settings, fileError, trial } = await remote.api.nodeConfig.get.query({ node: flags.node })
   if (fileError !== null) note(fileError)
+  if (trial?.remainingMs != null)
+    note(`On trial: ${trial.keys.join(', ')}. To keep these settings, run: holdfast node confirm`)
   printRows(settings, {
     json: flags.json,
     empty: 'No settings.',

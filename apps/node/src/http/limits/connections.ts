@@ -3,12 +3,14 @@ import { isLoopback } from '../../platform/networks.ts'
 import { addressKey } from '../../trust/rate-limit.ts'
 import { clientAddress } from '../server/client-address.ts'
 import { httpBounds } from './bounds.ts'
+import type { ConnectionRefusal } from './refusal-alert.ts'
 
 /** Counts the TCP connections, all and per address (IPv6: per /64), and refuses those over the bound. */
 export class Connections {
   readonly #max: number
   readonly #perAddressMax: number
   readonly #admits: (address: string) => boolean
+  readonly #onLimit: ((refusal: ConnectionRefusal) => void) | undefined
   readonly #perAddress = new Map<string, number>()
   /** Each with the key under which it counts: what a proxy tells of later requests changes nothing. */
   readonly #sockets = new Map<Socket, string>()
@@ -21,7 +23,13 @@ export class Connections {
    * @param perAddressMax 0: no bound
    * @param admits whether an address may have another connection now
    */
-  constructor(max: number, perAddressMax: number, admits: (address: string) => boolean) {
+  constructor(
+    max: number,
+    perAddressMax: number,
+    admits: (address: string) => boolean,
+    onLimit?: (refusal: ConnectionRefusal) => void,
+  ) {
+    this.#onLimit = onLimit
     this.#max = max
     this.#perAddressMax = perAddressMax
     this.#admits = admits
@@ -42,8 +50,12 @@ export class Connections {
     const key = addressKey(address)
     const held = this.#perAddress.get(key) ?? 0
     const tooMany = this.#perAddressMax > 0 && held >= this.#perAddressMax && !isLoopback(address)
-    if (tooMany || this.#sockets.size >= this.#max || !this.#admits(address)) {
-      this.refused++
+    const isFull = this.#sockets.size >= this.#max
+    if (tooMany || isFull || !this.#admits(address)) {
+      if (isFull) this.countDropped(address)
+      else this.refused++
+      if (tooMany)
+        this.#onLimit?.({ setting: 'maxConnectionsPerAddress', limit: this.#perAddressMax, address })
       this.#closeLate(socket)
       return false
     }
@@ -51,6 +63,12 @@ export class Connections {
     this.#sockets.set(socket, key)
     socket.once('close', this.#forget)
     return true
+  }
+
+  /** A connection was closed because the node is full. */
+  countDropped(address: string): void {
+    this.refused++
+    this.#onLimit?.({ setting: 'maxConnections', limit: this.#max, address })
   }
 
   destroyAll(): void {

@@ -2,8 +2,9 @@ import { once } from 'node:events'
 import { connect as connectTcp } from 'node:net'
 import { shares } from '@holdfast/api/contract/budgets'
 import { limits } from '@holdfast/api/contract/limits'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { asScraper, browser, makeTls, readAll, startHttp, testConfig } from '../http-fixture.ts'
+import { refusalAlert } from './refusal-alert.ts'
 
 const errorOf = (body: string): string => JSON.parse(body).error.data.holdfast
 
@@ -80,11 +81,22 @@ test('a client that is slow with the handshake or the headers is disconnected', 
   expect((await server.call('/healthz')).status).toBe(200)
 })
 
-test('a connection over the bound is closed, and others go on', async () => {
-  await using server = await startHttp({ config: { ...testConfig, maxConnections: 2 } })
+test('a connection over the bound is closed with an alert, and others go on', async () => {
+  const [report, warn] = [vi.fn(), vi.fn()]
+  const onConnectionLimit = refusalAlert({
+    incidents: { report },
+    logger: { warn },
+    clock: { monotonic: () => 0 },
+  })
+  await using server = await startHttp({ config: { ...testConfig, maxConnections: 2 }, onConnectionLimit })
   const first = await server.connectTls()
   const second = await server.connectTls()
   await expect(server.connectTls()).rejects.toThrow()
+  await expect(server.connectTls()).rejects.toThrow()
+  expect(report).toHaveBeenCalledExactlyOnceWith(
+    expect.objectContaining({ code: 'connection-limit:maxConnections' }),
+  )
+  expect(warn).toHaveBeenCalledOnce()
   second.destroy()
   await once(second, 'close')
   // The place is free once the server has seen the end; until then it may refuse.

@@ -94,6 +94,7 @@ export class HttpServer implements AsyncDisposable {
       maxConnections,
       maxConnectionsPerAddress,
       this.#admission.takeConnection,
+      dependencies.onConnectionLimit,
     )
     this.#open = new OpenConnections({ budgets, clock, maxConnectionsPerAddress })
     this.#upgrades = new Upgrades(dependencies)
@@ -212,9 +213,7 @@ export class HttpServer implements AsyncDisposable {
     })
     if (config.maxConnectionsPerAddress > 0) server.on('cut', (socket: Socket) => handshakes.wasCut(socket))
     server.on('secureConnection', (socket) => this.#open.secured(socket))
-    server.on('drop', () => {
-      this.#connections.refused++
-    })
+    server.on('drop', (dropped) => this.#connections.countDropped(dropped?.remoteAddress ?? ''))
     server.on('tlsClientError', sayHttps)
     server.on('clientError', (error, socket) => this.#clientFailed(error, socket as Socket))
     const take = (request: IncomingMessage, response: ServerResponse) =>

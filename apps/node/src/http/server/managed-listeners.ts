@@ -26,6 +26,7 @@ export class ManagedListeners {
           server.emit('connection', socket),
         )
         own.maxConnections = maxConnections
+        own.on('drop', (dropped) => server.emit('drop', dropped))
         await listen(own, fd)
         own.on('error', (error) => server.emit('error', error))
         listeners.#servers.push(own)

@@ -9,6 +9,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { freePorts } from '../../../test/free-ports.ts'
 import { Daemon, keepQuiet } from '../../../test/node-process.ts'
+import { leaveFallbackSettings } from '../../config/fallback-settings.ts'
+import { loadConfig } from '../../config/load-config.ts'
+import { SettingsFile } from '../../config/settings-file.ts'
 import { closeCode, makeTls, startHttp, testConfig } from '../http-fixture.ts'
 
 /** A hang guard, and how long to wait before the next attempt. */
@@ -74,12 +77,18 @@ test('a stopping server ends idle connections and WebSockets, and lets a running
   agent.destroy()
 })
 
-test('a node takes connections from the socket that the service manager opened, beside its own port', async () => {
+test('a node takes connections from the socket that the service manager opened, beside its own port, also after a fallback', async () => {
   const activate = '/usr/bin/systemd-socket-activate'
   expect(existsSync(activate), 'install it with: apt-get install systemd').toBe(true)
   const dataDir = await mkdtemp(join(tmpdir(), 'holdfast-socket-'))
   keepQuiet(dataDir)
   const [managed = 0, own = 0] = await freePorts(2)
+  // The previous process restarted with a setting that stops a start.
+  await leaveFallbackSettings(
+    await loadConfig({ flags: { dataDir, port: own, host: '127.0.0.1' }, variables: {} }),
+  )
+  const settings = new SettingsFile(dataDir, {}, {})
+  await settings.write({ ...(await settings.read()).layers.file, metricsTokenFile: join(dataDir, 'missing') })
   const listen = [activate, '--listen', `127.0.0.1:${managed}`]
   const daemon = new Daemon(dataDir, ['--port', String(own), '--host', '127.0.0.1'], { within: listen })
   try {

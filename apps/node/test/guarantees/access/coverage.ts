@@ -105,7 +105,8 @@ export const actions: Coverage = {
       certificate.acceptCa
       sharedAddress.get sharedAddress.set sharedAddress.clear sharedAddress.test
       topology.setPicture copies.facts copies.get copies.keep copies.renew nodes.restartPlan nodes.restart nodeConfig.get
-      nodeConfig.inputs nodeConfig.set nodeConfig.createMetricsToken nodeConfig.revokeMetricsToken nodeJobs.list nodeStatus.get
+      nodeConfig.inputs nodeConfig.set nodeConfig.confirm nodeConfig.revert
+      nodeConfig.createMetricsToken nodeConfig.revokeMetricsToken nodeJobs.list nodeStatus.get
       nodeStatus.charts machine.platform machine.network machine.changeNetwork machine.confirmNetwork machine.confirmNetworkByToken
       machine.revertNetwork machine.timeServers machine.setTimeServers machine.power files.renewKey storedFiles.usage
       storedFiles.nodes machine.updateBootLoader security.report security.diskKeys security.markDiskKeysSaved`),

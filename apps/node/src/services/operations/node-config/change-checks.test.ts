@@ -3,37 +3,24 @@ import { type AddressInfo, createServer } from 'node:net'
 import { inEnglish } from '@holdfast/api/contract/node-text'
 import { expect, onTestFinished, test } from 'vitest'
 import { configSchema } from '../../../config/config.ts'
-import { changeProblem, hostProblem } from './change-checks.ts'
+import { changeProblem } from './change-checks.ts'
 import { lockReason } from './locks.ts'
 
-const card = (cidr: string) => ({
-  cidr,
-  address: cidr.split('/')[0] ?? '',
-  internal: cidr.startsWith('127.'),
-})
-const oneCard = ['127.0.0.1/8', '10.0.1.2/24'].map(card)
-const twoCards = [...oneCard, card('10.0.2.2/24')]
-
 test.each([
-  ['::', null, twoCards],
-  ['0.0.0.0', '10.9.9.9', twoCards],
-  ['10.0.1.2', '10.0.1.50', twoCards],
-  ['10.0.1.2', '10.9.9.9', oneCard],
-  ['127.0.0.1', '127.0.0.1', twoCards],
-])('host %s is accepted from %s', (host, client, cards) => {
-  expect(hostProblem(host, client, cards)).toBeNull()
-})
-
-test.each([
-  ['127.0.0.1', '10.0.1.50', 'lock you out'],
-  ['10.0.2.2', '10.0.1.50', 'lock you out'],
-  ['10.0.1.2', '127.0.0.1', 'lock you out'],
-  ['10.0.1.2', null, 'lock you out'],
-  ['0.0.0.0', 'fd00::5', 'lock you out'],
-  ['10.0.3.2', '10.0.1.50', 'does not have the address'],
-  ['node.example', '10.0.1.50', 'must be an IP address'],
-])('host %s is rejected from %s', (host, client, problem) => {
-  expect(inEnglish(hostProblem(host, client, twoCards) ?? '')).toContain(problem)
+  [{ people: 60, connections: 9 }, 620],
+  [{ people: 2, connections: 9 }, 110],
+  [{ people: 10_000, connections: 0 }, 20_000],
+])('with %o, the connection limit is at least %i', async (size, minimum) => {
+  const running = configSchema.parse({ dataDir: 'data', maxConnections: 50_000 })
+  const problemOf = (maxConnections: number) =>
+    changeProblem('maxConnections', {
+      running,
+      next: { ...running, maxConnections },
+      platform: 'program',
+      ...size,
+    })
+  expect(inEnglish((await problemOf(minimum - 1)) ?? '')).toContain('too low for the size')
+  expect(await problemOf(minimum)).toBeNull()
 })
 
 test('a new HTTPS port must be fixed, free and usable in a browser', async () => {
@@ -44,7 +31,7 @@ test('a new HTTPS port must be fixed, free and usable in a browser', async () =>
       next: { ...running, port },
       platform: 'program',
       connections: 0,
-      client: null,
+      people: 0,
     })
   const server = createServer().listen(0, running.host)
   await once(server, 'listening')

@@ -1,18 +1,16 @@
-/** Checks beyond the schema: a change must neither stop the next start nor lock the administrator out. */
+/** Checks beyond the schema: they refuse what is certain to fail, and what a successful trial would not reveal. */
 
 import { isIP } from 'node:net'
-import type { NetworkInterfaceInfo } from 'node:os'
+import { limits } from '@holdfast/api/contract/limits'
 import type { Platform } from '@holdfast/api/contract/node-config'
 import { msg, type NodeText } from '@holdfast/api/contract/node-text'
 import type { Text } from '@holdfast/api/contract/text-fields'
 import type { Config, ConfigKey } from '../../../config/config.ts'
-import { ownInterfaces } from '../../../platform/addresses.ts'
 import { listenProblem, probeTcpPort } from '../../../platform/listen-problem.ts'
-import { isLoopback, Networks } from '../../../platform/networks.ts'
 
 /** A browser opens 6 HTTP connections and 2 WebSockets. */
 const browserConnections = 10
-/** Connections that must stay free beside those of the connected clients. */
+/** Connections that must stay free for staff, programs and other nodes. */
 const spareConnections = 2 * browserConnections
 
 /** Fetch Standard, "bad port". */
@@ -36,8 +34,8 @@ export interface ChangeContext {
   platform: Platform
   /** Clients that are connected now. */
   connections: number
-  /** The administrator's address; null if the call came through another node. */
-  client: string | null
+  /** Active accounts, each of which may open a browser. */
+  people: number
 }
 
 /** Why `next[key]` must not be saved; null: it may. */
@@ -53,45 +51,20 @@ export async function changeProblem(key: ConfigKey, context: ChangeContext): Pro
   return lockoutProblem(key, context) ?? (await bindProblem(key, context))
 }
 
-function lockoutProblem(key: ConfigKey, { next, connections, client }: ChangeContext): NodeText | null {
-  if (key === 'host') return hostProblem(next.host, client)
+function lockoutProblem(key: ConfigKey, { next, connections, people }: ChangeContext): NodeText | null {
+  if (key === 'host' && isIP(next.host) === 0)
+    return msg`The setting host must be an IP address of this machine, or :: for all addresses.`
   if (key === 'port' && next.port === 0)
     return msg`Port 0 picks a different port at each start, which would lock you out. Choose a fixed port.`
   if (key === 'port' && blockedByBrowsers.has(next.port))
     return msg`Browsers refuse to connect to port ${next.port}, which would lock you out. Choose another port.`
-  const minimum = connections + spareConnections
+  const needed = Math.max(connections, people) * browserConnections + spareConnections
+  const minimum = Math.min(needed, limits.connections)
   if (key === 'maxConnections' && next[key] < minimum)
-    return msg`A limit of ${next[key]} could lock you out. Allow at least ${minimum} connections.`
+    return msg`A limit of ${next[key]} is too low for the size of this facility, and could lock you out. Allow at least ${minimum} connections.`
   if (key === 'maxConnectionsPerAddress' && next[key] > 0 && next[key] < browserConnections)
     return msg`A limit of ${next[key]} could lock you out. Allow at least ${browserConnections} connections, or 0 for no limit.`
   return null
-}
-
-/** A single address is accepted only if the administrator is known to reach it. */
-export function hostProblem(
-  host: string,
-  client: string | null,
-  own: readonly Pick<NetworkInterfaceInfo, 'address' | 'cidr' | 'internal'>[] = Object.values(
-    ownInterfaces(),
-  ).flatMap((list) => list ?? []),
-): NodeText | null {
-  if (host === '::') return null
-  if (isIP(host) === 0)
-    return msg`The setting host must be an IP address of this machine, or :: for all addresses.`
-  const lockout =
-    client === null
-      ? msg`Listening only on ${host} could lock you out. Use :: for all addresses.`
-      : msg`Listening only on ${host} could lock you out: you are connected from ${client}. Use :: for all addresses.`
-  if (client !== null && isIP(client) !== isIP(host)) return lockout
-  if (host === '0.0.0.0') return null
-  const card = own.find(({ address }) => address === host)
-  if (card === undefined)
-    return msg`This machine does not have the address ${host}, so the node would not start.`
-  if (client === null || card.internal !== isLoopback(client)) return lockout
-  const isOnlyAddress = own.every(
-    (other) => other === card || other.internal || isIP(other.address) !== isIP(host),
-  )
-  return isOnlyAddress || new Networks([card.cidr ?? host]).has(client) ? null : lockout
 }
 
 async function bindProblem(key: ConfigKey, { running, next, platform }: ChangeContext): Promise<Text | null> {

@@ -20,7 +20,8 @@ async function appliance() {
     logger: createLogger({ level: 'silent' }),
     inputs: { change: (_key, _port, save) => save() },
     facts: () => ({ platform: 'appliance', isMember: true, hasInputs: true, hasEdges: false }),
-    connections: () => 0,
+    size: () => ({ connections: 0, people: 0 }),
+    trial: { demandChangeable: () => {}, record: async () => {} },
   })
   return { dataDir, settings, updates }
 }
@@ -36,7 +37,7 @@ test('no setting changes while an update can still be rolled back', async () => 
     reason: null,
     by: 'a',
   } as const
-  const turnOnMail = () => settings.set({ key: 'smtpPort', value: '25' }, null)
+  const turnOnMail = () => settings.set({ key: 'smtpPort', value: '25' })
   await updates.enter({ ...update, phase: 'trial' })
   await expect(turnOnMail()).rejects.toMatchObject({ code: 'busy' })
   expect(existsSync(join(dataDir, settingsFileName))).toBe(false)

@@ -29,6 +29,7 @@ import { Turns } from '../../../platform/turns.ts'
 import type { InputPorts } from '../../alarms/intake/input-ports.ts'
 import { changeProblem } from './change-checks.ts'
 import { lockReason, type NodeFacts } from './locks.ts'
+import type { SettingsTrial } from './settings-trial.ts'
 
 const maxWaitingChanges = 16
 
@@ -40,7 +41,8 @@ export interface LocalSettingsOptions {
   /** Null on a gateway. */
   inputs: Pick<InputPorts, 'change'> | null
   facts: () => NodeFacts
-  connections: () => number
+  size: () => { connections: number; people: number }
+  trial: Pick<SettingsTrial, 'demandChangeable' | 'record'>
 }
 
 export const appliedChangeSchema = z.object({
@@ -77,11 +79,8 @@ export class LocalSettings {
     }
   }
 
-  /**
-   * @param client the administrator's address, if the call came directly to this node
-   * @throws HoldfastError, and nothing has changed
-   */
-  async set({ key: name, value, expected }: SettingChange, client: string | null): Promise<AppliedChange> {
+  /** @throws HoldfastError, and nothing has changed */
+  async set({ key: name, value, expected }: SettingChange): Promise<AppliedChange> {
     const key = configKeys.find((each) => each === name)
     if (key === undefined)
       throw new HoldfastError(
@@ -101,6 +100,7 @@ export class LocalSettings {
         'bad-request',
         msg`The setting ${key} is locked. ${textOf(before, 'lockReason') ?? ''}`,
       )
+    this.#o.trial.demandChangeable(key)
     const current = settingText(before.configured)
     if (expected !== undefined && expected !== current)
       throw new HoldfastError(
@@ -112,8 +112,7 @@ export class LocalSettings {
       running: this.#running,
       next: next.config,
       platform: this.#o.facts().platform,
-      connections: this.#o.connections(),
-      client,
+      ...this.#o.size(),
     })
     if (problem !== null) throw new HoldfastError('bad-request', problem)
     await this.#apply(key, next)
@@ -121,13 +120,14 @@ export class LocalSettings {
   }
 
   async #apply(key: ConfigKey, { layers, config }: StoredSettings): Promise<void> {
-    const { settingsFile, inputs, logger } = this.#o
+    const { settingsFile, inputs, logger, trial } = this.#o
     const save = () => settingsFile.write(layers.file).catch(rejectUnwritable)
     if (isInput(key) && inputs !== null) {
       await inputs.change(key, config[key], save)
       this.#running[key] = config[key]
       return
     }
+    await trial.record(key, layers.file[key]).catch(rejectUnwritable)
     await save()
     if (key !== 'logLevel') return
     logger.level = config.logLevel

@@ -23,9 +23,10 @@ import * as z from 'zod'
 import type { Config } from '../../../config/config.ts'
 import { readEnvironment } from '../../../config/env.ts'
 import type { SettingsFile } from '../../../config/settings-file.ts'
-import { nodeCall, noInput } from '../../../data/calls/definition.ts'
+import { nodeCall, noInput, noResult } from '../../../data/calls/definition.ts'
 import type { NodeCalls } from '../../../data/calls/node-calls.ts'
 import type { DataFolder } from '../../../data/data-folder.ts'
+import type { Incidents } from '../../../data/incidents.ts'
 import type { NodeValues } from '../../../data/node-values.ts'
 import type { Part, Parts } from '../../../data/part.ts'
 import type { Proposer } from '../../../log/proposer.ts'
@@ -48,6 +49,7 @@ import {
   type StoredToken,
   storedTokenSchema,
 } from './metrics-token.ts'
+import { noTrial, SettingsTrial } from './settings-trial.ts'
 
 export interface NodeConfigOptions {
   config: Config
@@ -63,16 +65,21 @@ export interface NodeConfigOptions {
   parts: Pick<Parts, 'status'>
   clock: Pick<Clock, 'now'>
   logger: Logger
+  incidents: Pick<Incidents, 'report' | 'clear'>
+  restart: (reason: string) => void
   siteCertificate?: { current: { names: string[] } | null }
 }
 
 const valueSchema = z.union([settingTextSchema, z.number(), z.array(z.string().max(253)).max(32), z.null()])
 
+/** A node of the previous release requires `client`, which is no longer read. */
 const clientChange = settingChange.extend({ client: z.string().max(64).nullable() })
 const storedToken = storedTokenSchema.nullable()
 const getCall = nodeCall('config.get', noInput, nodeConfigViewSchema)
 const inputsCall = nodeCall('config.inputs', noInput, inputsViewSchema)
 const setCall = nodeCall('config.set', clientChange, appliedChangeSchema)
+const confirmCall = nodeCall('config.confirm', noInput, noResult)
+const revertCall = nodeCall('config.revert', noInput, noResult)
 const metricsTokenCall = nodeCall(
   'config.metrics-token',
   z.object({ token: storedToken }),
@@ -91,6 +98,8 @@ export function nodeConfigPart(options: NodeConfigOptions, intake: Inputs | null
   const operations = defineOperations(options, intake)
   return {
     name: 'node-config',
+    start: () => operations.trial.start(),
+    stop: async () => operations.trial.stop(),
     effective: operations.effective,
     api: options.remoteCore !== null ? {} : { nodeConfig: nodeConfigApi(options, operations) },
   }
@@ -99,11 +108,16 @@ export function nodeConfigPart(options: NodeConfigOptions, intake: Inputs | null
 /** The target node's side. */
 function defineOperations(options: NodeConfigOptions, intake: Inputs | null) {
   const { config, platform, folder, directory, values, nodeCalls, parts } = options
+  const trial = new SettingsTrial(options)
   const settings = new LocalSettings({
     ...options,
+    trial,
     updates: new UpdateJournal(appliancePaths(readEnvironment().machineRoot).update),
     inputs: intake?.ports ?? null,
-    connections: () => parts.status().connections,
+    size: () => ({
+      connections: parts.status().connections,
+      people: [...directory.people.values()].filter(({ status }) => status === 'active').length,
+    }),
     facts: () => ({
       platform,
       isMember: folder.membership.read() !== null,
@@ -116,6 +130,7 @@ function defineOperations(options: NodeConfigOptions, intake: Inputs | null) {
     node: folder.identity.nodeName,
     ...(await settings.list()),
     metricsTokenCreatedAt: readMetricsToken(values)?.createdAt ?? null,
+    trial: await trial.view(),
   })
   const inputs = async (): Promise<InputsView> => {
     const rows = (await settings.list()).settings
@@ -146,10 +161,13 @@ function defineOperations(options: NodeConfigOptions, intake: Inputs | null) {
     }
   }
   return {
+    trial,
     effective: () => settings.effective(),
     get: nodeCalls.handle(getCall, get),
     inputs: nodeCalls.handle(inputsCall, inputs),
-    set: nodeCalls.handle(setCall, ({ client, ...wanted }) => settings.set(wanted, client)),
+    set: nodeCalls.handle(setCall, (change) => settings.set(change)),
+    confirm: nodeCalls.handle(confirmCall, () => trial.confirm()),
+    revert: nodeCalls.handle(revertCall, () => trial.revert()),
     setToken: nodeCalls.handle(metricsTokenCall, (input) => ({
       previous: replaceMetricsToken(values, input.token),
     })),
@@ -164,7 +182,7 @@ function listeningAddresses(host: string): string[] {
 
 /** The receiving node's side. */
 export function nodeConfigApi(
-  { folder, proposer, nodeCalls, clock, logger }: NodeConfigOptions,
+  { proposer, nodeCalls, clock, logger }: NodeConfigOptions,
   operations: ReturnType<typeof defineOperations>,
 ): NodeConfigApi {
   /** A change that cannot be audited, for example without a quorum, is reverted. */
@@ -202,23 +220,33 @@ export function nodeConfigApi(
     if (token === null && previous === null) return
     await audit(id, caller, { metricsToken }, () => operations.setToken(id, { token: previous }))
   }
+  /** The audit event comes first, so that settings which cost the cluster its quorum cannot be confirmed. */
+  const endTrial = async (decision: 'confirm' | 'revert', node: string | undefined, caller: Caller) => {
+    const { id } = nodeCalls.find(node)
+    const { trial } = await operations.get(id, {})
+    if (trial?.remainingMs == null) throw noTrial()
+    const settings = { trial: decision === 'confirm' ? 'confirmed' : 'reverted', keys: trial.keys }
+    await proposer.propose('settings.node', callerActor(caller), { node: id, settings })
+    await operations[decision](id, {})
+  }
   return {
+    confirm: ({ node }, caller) => endTrial('confirm', node, caller),
+    revert: ({ node }, caller) => endTrial('revert', node, caller),
     get: ({ node }) => operations.get(node, {}),
     inputs: ({ node }) => operations.inputs(node, {}),
     set: async ({ node, ...change }, caller) => {
       demand(nodeSettingRefusal(caller, change.key))
       if (change.key === 'trustedProxies' && !caller.isProven) throw proofNeeded()
       const { id } = nodeCalls.find(node)
-      const client = id === folder.identity.nodeId && isIP(caller.remote) !== 0 ? caller.remote : null
       const { setting, before } = await operations
-        .set(id, { ...change, client })
+        .set(id, { ...change, client: null })
         .catch(auditUnanswered(id, caller, change.key, change.value))
       const revert = () =>
         operations.set(id, {
           key: change.key,
           value: before.source === 'file' ? settingText(before.configured) : null,
           expected: settingText(setting.configured),
-          client,
+          client: null,
         })
       // An edge node's reply is not trusted to name the setting, or to bound the audit event.
       const [from, to] = [before, setting].map(({ configured }) =>
