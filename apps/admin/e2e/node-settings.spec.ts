@@ -84,4 +84,18 @@ test('an owner turns on syslog from the token dialog, changes a setting and gene
     await expect(dialog).toContainText('The alarm arrived')
     await expect(dialog).toContainText('Only you can be rung')
   })
+
+  await test.step('a new connection limit is on trial after the restart, until it is confirmed', async () => {
+    await asOwner(node, (call) => call('nodeConfig.set', { key: 'maxConnections', value: '900' }))
+    await page.goto(`${node.url}/nodes?tab=settings`)
+    await page.getByRole('button', { name: 'Restart service…' }).click()
+    await expect(dialog).toContainText('unless you confirm them within')
+    await dialog.getByRole('button', { name: 'Restart', exact: true }).click()
+    await expect(page.getByText('These settings are on trial: Connection limit.')).toBeVisible({
+      timeout: 120_000,
+    })
+    await expectAccessible(page)
+    await page.getByRole('button', { name: 'Keep the new settings' }).click()
+    await expect(page.getByText('Confirm the new settings')).toBeHidden()
+  })
 })

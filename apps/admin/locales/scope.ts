@@ -6,7 +6,11 @@ import { type Language, languages } from '../lib/text/languages.ts'
 import { nodeContext, readSource, uiFiles, uiFolder } from './extract.ts'
 
 /** Sign-in, chat and account. The files that they import belong to the scope too. */
-const chatSources = [/^shell\//, /^app\/[^/]+$/, /^app\/(\(\w+\)\/)*(login|sso|terminal|messages|account)\//]
+const chatSources = [
+  /^shell\//,
+  /^app\/[^/]+$/,
+  /^app\/(\(\w+\)\/)*(login|sso|terminal|messages|account|share-approval)\//,
+]
 const chatLibraries =
   /^@patternfly\/.*\/(Alert|HelperText|MenuToggle|Modal|NotificationDrawer|Popover|SearchInput|Spinner|Table)\/|\/(issue-text|names|factors|password-faults|protocol|upload-errors)\.ts$/
 

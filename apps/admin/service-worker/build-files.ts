@@ -1,9 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
+import { voucherPagePath } from '@holdfast/api/contract/device-voucher'
 import { type BuildFiles, chatPath } from './routing.ts'
 
 /** In download order. A sign-out without a connection leads to the sign-in page, so the chat is not cached without it. */
-const pages = ['/login', chatPath]
+const pages = ['/login', chatPath, voucherPagePath]
 const hashedFolder = '/_next/static/'
 /** How pages, scripts and style sheets name a chunk or font. */
 const reference = /\b(?:chunks\/[\w.~-]+\.(?:js|css)|media\/[\w.~-]+\.(?:woff2|json))\b/g

@@ -13,6 +13,7 @@ test('the cache list follows lazy imports and leaves out other pages and the man
   const contents = {
     'messages.html': '<script src="/_next/static/chunks/a.js"></script>"/_next/static/chunks/s.css\\"',
     'login.html': '',
+    'share-approval.html': '',
     'audit.html': '<script src="/_next/static/chunks/audit.js"></script>',
     '_next/static/chunks/a.js': 'load("static/chunks/lazy-1.js")',
     '_next/static/chunks/a.js.br': '',
@@ -30,7 +31,7 @@ test('the cache list follows lazy imports and leaves out other pages and the man
     writeFileSync(join(folder, path), text)
   }
   const { pages, assets, optional } = listBuildFiles(folder, 'b1')
-  expect(pages).toEqual(['/login', '/messages'])
+  expect(pages).toEqual(['/login', '/messages', '/share-approval'])
   expect(assets).toEqual([
     '/_next/static/chunks/a.js',
     '/_next/static/chunks/lazy-1.js',

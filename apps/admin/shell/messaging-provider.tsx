@@ -5,6 +5,7 @@ import { useIsAway } from '../components/hooks/use-is-away.ts'
 import { Ringer } from '../features/alarms/ringer/ringer.ts'
 import { RingerContext } from '../features/alarms/ringer/use-ringer.ts'
 import { useApprovedKey } from '../features/devices/browser/use-browser-device.ts'
+import { useVouchers } from '../features/devices/browser/use-vouchers.ts'
 import { SignOutQuestion } from '../features/identity/sign-out/sign-out-question.tsx'
 import { UrgentInbox } from '../features/messaging/urgent/urgent-inbox.ts'
 import { UrgentContext } from '../features/messaging/urgent/use-urgent.ts'
@@ -50,6 +51,7 @@ interface Stores {
 /** One connection for messages under all pages, so that each can say that there is news. */
 export function MessagingProvider({ children }: { children: ReactNode }) {
   const may = useAllowed()
+  useVouchers()
   // Until a second factor is added the node refuses the connection, and a client does not try again.
   const isRefused = useSession().factorDue?.isOver === true
   const [stores, setStores] = useState<Stores | null>(null)

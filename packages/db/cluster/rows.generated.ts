@@ -236,6 +236,7 @@ export interface Tables {
     site: string
     thumbprint: string
     publicKey: string
+    extraKeys: string
     status: string
     certificate: string | null
     serial: string | null

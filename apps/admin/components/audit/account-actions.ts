@@ -342,6 +342,10 @@ export const accountActions: Record<string, ActionWords> = {
     title: t`Device approved`,
     meaning: t`The device received a certificate from the facility’s CA. A pager needs none.`,
   },
+  'device.key-added': {
+    title: t`Device used at another address`,
+    meaning: t`An approved browser added a key for another of the facility’s addresses.`,
+  },
   'device.revoked': {
     title: t`Device revoked`,
     meaning: t`The device was disconnected, and its key is permanently rejected.`,

@@ -22,6 +22,13 @@ export const browserKeyOptions = queryOptions({
   retry: false,
 })
 
+/** The device that a key belongs to. A node of the previous release lists no `keys`. */
+export const deviceWithKey = <Device extends { thumbprint: string; keys?: string[] }>(
+  devices: readonly Device[] | undefined,
+  key: Pick<DeviceKey, 'thumbprint'> | null | undefined,
+): Device | undefined =>
+  key ? devices?.find(({ thumbprint, keys = [thumbprint] }) => keys.includes(key.thumbprint)) : undefined
+
 /** This browser's key, if it is an approved device of the person, because the node refuses any other. Its proofs use the node's clock. */
 export async function signingKey(queries: Queries): Promise<DeviceKey | null> {
   const key = await approvedKey(queries)
@@ -33,8 +40,7 @@ async function approvedKey({ queryClient, trpc }: Queries) {
     const key = await queryClient.ensureQueryData(browserKeyOptions)
     if (key === null) return null
     const mine = await queryClient.ensureQueryData(trpc.devices.mine.queryOptions())
-    const isApproved = mine.some((each) => each.thumbprint === key.thumbprint && each.status === 'approved')
-    return isApproved ? key : null
+    return deviceWithKey(mine, key)?.status === 'approved' ? key : null
   } catch {
     // The call goes out without a proof, and the node's answer to it says what is the matter.
     return null

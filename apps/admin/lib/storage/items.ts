@@ -14,6 +14,7 @@ const keptPrefixes = [
   'holdfast-steps-done',
   // The sign-in page offers the other nodes, and finishes a sign-out.
   'holdfast-nodes',
+  'holdfast-origins',
   'holdfast-signed-out',
   'holdfast-linked-sessions',
   // A sign-in or a set-up that is under way.

@@ -2,8 +2,10 @@
 import type { CoreLinkState } from '@holdfast/api/contract/frames'
 import { plural, t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
+import { lazy } from 'react'
+import { showDialog } from '../../components/chat/dialogs.tsx'
 import { useNow } from '../../components/hooks/use-now.ts'
-import { Notice } from '../../components/notice/notice.tsx'
+import { Notice, NoticeButton } from '../../components/notice/notice.tsx'
 import { clockOffsetMs } from '../../lib/clock.ts'
 import { reachability } from '../../lib/connection/reachability.ts'
 import { errorTitles } from '../../lib/errors.ts'
@@ -12,6 +14,12 @@ import { useLive } from '../../live/use-messaging.tsx'
 import { quietMs } from './not-connected-banner.tsx'
 
 const dayMs = 86_400_000
+
+const BrowserDeviceDialog = lazy(async () => ({
+  default: (await import('../../features/devices/browser/browser-device.tsx')).BrowserDeviceDialog,
+}))
+
+const enrol = () => showDialog((close) => <BrowserDeviceDialog onClose={close} />)
 
 /** The node that this page is connected to is an edge node without a line. */
 function CutOff({ coreLink: { since, waiting, refused, signInUntil } }: { coreLink: CoreLinkState }) {
@@ -67,7 +75,13 @@ export function LinkNotice() {
     const code = link.reason?.code ?? ''
     const title = Object.entries(errorTitles).find(([known]) => known === code)?.[1]
     return (
-      <Notice kind="disconnected" title={title ?? t`Connection closed`}>
+      <Notice
+        kind="disconnected"
+        title={title ?? t`Connection closed`}
+        actions={
+          code === 'device-required' && <NoticeButton onClick={enrol}>{t`Enrol this device`}</NoticeButton>
+        }
+      >
         {link.reason?.message}
       </Notice>
     )

@@ -1,6 +1,7 @@
 /** What a request says about itself: its path, who sent it, with which credentials, and from which pages. */
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import type { Origin } from '@holdfast/api/contract/calls'
+import { addKeyPath, storedVoucherMs } from '@holdfast/api/contract/device-voucher'
 import type { HoldfastError } from '@holdfast/api/contract/errors'
 import { signedOutCookieName } from '@holdfast/api/contract/session-expiry'
 import { httpBounds } from './limits/bounds.ts'
@@ -12,6 +13,10 @@ const cookieName = '__Host-holdfast'
 const browserCookieName = '__Host-holdfast-browser'
 /** The longest that browsers keep a cookie (RFC 6265bis, section 5.5). */
 const browserCookieSeconds = 400 * 86_400
+
+/** `__Host-` would forbid the path, which keeps the voucher out of all other requests. */
+const voucherCookieName = '__Secure-holdfast-device'
+export const maxVoucherLength = 1024
 
 export function originOf(request: IncomingMessage): Origin {
   // Node takes bytes above ASCII for Latin-1, and some of them for control characters.
@@ -55,13 +60,20 @@ export function cookieToken(request: IncomingMessage): string | null {
 /** By what the browser is known; null: nobody has signed in with it, or it is none. */
 export const browserToken = (request: IncomingMessage): string | null => cookie(request, browserCookieName)
 
+export const storedVoucher = (request: IncomingMessage): string | null =>
+  cookie(request, voucherCookieName, maxVoucherLength)
+
+/** `SameSite=None` lets a page of another member set it. It counts only together with the session cookie, which is strict. */
+export const voucherCookie = (voucher: string): string =>
+  `${voucherCookieName}=${voucher}; Path=${addKeyPath}; Max-Age=${storedVoucherMs / 1000}; HttpOnly; Secure; SameSite=None`
+
 /** The first of the name wins, as a second cannot come from us. */
-function cookie(request: IncomingMessage, name: string): string | null {
+function cookie(request: IncomingMessage, name: string, maxLength?: number): string | null {
   const header = request.headers.cookie
   if (header === undefined) return null
   for (const pair of header.split(';')) {
     const at = pair.indexOf('=')
-    if (at > 0 && pair.slice(0, at).trim() === name) return bounded(pair.slice(at + 1).trim())
+    if (at > 0 && pair.slice(0, at).trim() === name) return bounded(pair.slice(at + 1).trim(), maxLength)
   }
   return null
 }
@@ -72,8 +84,8 @@ export function headerToken(request: IncomingMessage): string | null {
   return match ? bounded(match[1]!) : null
 }
 
-function bounded(token: string): string | null {
-  return token.length > 0 && token.length <= httpBounds.tokenLength ? token : null
+function bounded(token: string, maxLength: number = httpBounds.tokenLength): string | null {
+  return token.length > 0 && token.length <= maxLength ? token : null
 }
 
 export const signedOutCookieRemoval = `${signedOutCookieName}=; Path=/; Max-Age=0; Secure; SameSite=Strict`

@@ -1,6 +1,7 @@
 import { RelayCalls } from '../data/calls/relay-calls.ts'
 import { Parts } from '../data/part.ts'
 import { RelayLink } from '../edge/link/relay-link.ts'
+import { refusalAlert } from '../http/limits/refusal-alert.ts'
 import { PassThrough } from '../http/proxy/pass-through.ts'
 import { ReadyNodes } from '../http/server/ready-nodes.ts'
 import { JobRunner } from '../platform/jobs/job-runner.ts'
@@ -53,6 +54,7 @@ export async function relay(
   const pass: PassThrough = new PassThrough({
     config,
     listeningSockets,
+    onConnectionLimit: refusalAlert({ clock, logger, incidents: null }),
     nodes: ready,
     prove: loadProver(folder.path),
   })

@@ -29,6 +29,7 @@ import { TimelineWriter } from '../services/alarms/timeline/timeline-writer.ts'
 import { EdgeCalls } from '../services/cluster/nodes/edge-calls.ts'
 import { defaultSite, lastSiteReader } from '../services/devices/presence/last-sites.ts'
 import { Presence } from '../services/devices/presence/presence.ts'
+import { facilityOrigins } from '../services/identity/auth/facility-origins.ts'
 import { SetupService } from '../services/identity/auth/setup.ts'
 import { signInServices } from '../services/identity/auth/sign-in-services.ts'
 import { Budgets, budgetFactors } from '../services/messaging/budgets/budgets.ts'
@@ -158,6 +159,7 @@ export function sharedServices(
     leads,
     parts,
     jobRunner,
+    facilityOrigins: () => facilityOrigins({ ...core, httpsPort, failover: signIn.failover }),
     nodeJobs: new NodeJobs(jobRunner),
     httpsPort,
     budgets,

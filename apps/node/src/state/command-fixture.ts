@@ -243,6 +243,7 @@ const payloads: Record<ControlName, fc.Arbitrary<unknown>> = {
     ),
     sites: fc.array(fc.record({ personId, site: line }), { maxLength: 2 }),
   }),
+  'device.addKey': fc.record({ id: deviceId, thumbprint: hash, origin: line, session: sessionId }),
   'device.update': fc.record(
     { id: deviceId, name: line, site: line, tags: fc.array(line, { maxLength: 2 }) },
     { requiredKeys: ['id'] },

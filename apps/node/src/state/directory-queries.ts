@@ -7,7 +7,8 @@ export const select = {
   group: 'SELECT * FROM "group"',
   channel: 'SELECT * FROM channel',
   session: 'SELECT * FROM session',
-  device: 'SELECT id, personId, name, platform, site, thumbprint, status, expiresAt, lastSeenAt FROM device',
+  device:
+    'SELECT id, personId, name, platform, site, thumbprint, extraKeys, status, expiresAt, lastSeenAt FROM device',
   setting: 'SELECT key, value, version FROM setting',
   node: 'SELECT id, name, site, fingerprint, addedAt, address, httpsPort, peerPort, raftPort, memberId, version, auditKey, peerKey FROM node',
   edge: 'SELECT id, no, name, channels, groups, days, createdBy, createdAt, expiresAt, key, joinedAt, version, node, remote, metAt, awayAt, isRelay, isGateway, names, line FROM edge',

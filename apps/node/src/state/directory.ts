@@ -39,10 +39,16 @@ export type SessionRecord = Row<'session'>
 export interface DeviceRecord
   extends Row<
     'device',
-    'id' | 'personId' | 'name' | 'platform' | 'site' | 'thumbprint' | 'expiresAt' | 'lastSeenAt'
+    'id' | 'personId' | 'name' | 'platform' | 'site' | 'thumbprint' | 'extraKeys' | 'expiresAt' | 'lastSeenAt'
   > {
   status: 'pending' | 'approved' | 'revoked'
 }
+/** The thumbprints of all keys of a device, beginning with the enrolled one. */
+export const keysOf = ({
+  thumbprint,
+  extraKeys,
+}: Pick<DeviceRecord, 'thumbprint' | 'extraKeys'>): string[] =>
+  extraKeys ? [thumbprint, ...extraKeys.split(' ')] : [thumbprint]
 export interface GroupRecord extends Row<'group'> {
   members: Set<string>
 }
@@ -364,7 +370,7 @@ export class Directory {
     const old = this.devices.get(id)
     if (old) {
       this.devices.delete(id)
-      this.devicesByThumbprint.delete(old.thumbprint)
+      for (const key of keysOf(old)) this.devicesByThumbprint.delete(key)
     }
     if (row) this.putDevice(row)
   }
@@ -444,7 +450,7 @@ export class Directory {
 
   private putDevice(device: DeviceRecord): void {
     this.devices.set(device.id, device)
-    this.devicesByThumbprint.set(device.thumbprint, device)
+    for (const key of keysOf(device)) this.devicesByThumbprint.set(key, device)
   }
 
   private putEdge({ channels, groups, ...row }: EdgeRow): void {

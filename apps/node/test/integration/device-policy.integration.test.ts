@@ -1,7 +1,13 @@
 /** What policy demands of devices, over HTTP as over the client protocol. */
-import { deviceKeyOf, generateKeyPair } from '@holdfast/api/client/device-key'
-import { login } from '@holdfast/api/client/login'
+import { type DeviceKey, deviceKeyOf, generateKeyPair } from '@holdfast/api/client/device-key'
+import { enrol, login } from '@holdfast/api/client/login'
 import { createNodeFetch } from '@holdfast/api/client/node'
+import {
+  addKeyPath,
+  storedVoucherNonce,
+  voucherCookiePath,
+  voucherPagePath,
+} from '@holdfast/api/contract/device-voucher'
 import { expect, onTestFinished, test } from 'vitest'
 import { announce, ask, upload } from '../file-client.ts'
 import { eventually, testPassword } from '../harness.ts'
@@ -61,6 +67,67 @@ test('regression: where devices are required, a password alone gets no file and 
     return answer?.status === 200
   })
   await expect(announce(node, anna, { name: 'x', size: 1 })).rejects.toThrow('403')
+})
+
+test('an approved browser adds its key for another origin with a voucher, which a password cannot replace', async () => {
+  const { node } = shared
+  const [anna, ben] = [await node.newPerson(), await node.newPerson()]
+  const channel = await node.newChannel([anna])
+  await changeSettings(node, { deviceRequired: true, deviceApproval: 'auto' })
+  const newKey = async () => deviceKeyOf(await generateKeyPair({ extractable: false }))
+  const [enrolled, added, linked] = [await newKey(), await newKey(), await newKey()]
+  const { id } = await enrol(anna.api, { deviceKey: enrolled, device: { name: 'browser' } })
+  const proof = (key: DeviceKey, path: string, nonce?: string) =>
+    key.proof({ htm: 'POST', htu: node.url + path, ...(nonce && { nonce }) })
+  const store = async (key: DeviceKey, origin = node.url) => {
+    const body = await proof(key, voucherCookiePath, storedVoucherNonce)
+    const { headers } = await node
+      .http()
+      .call(voucherCookiePath, { method: 'POST', headers: { origin }, body })
+    return headers['set-cookie']?.[0]?.split(';')[0] ?? ''
+  }
+  const addKey = async (token: string, key: DeviceKey, cookie: string, voucher?: string) => {
+    const { body } = await node.http().call(addKeyPath, {
+      method: 'POST',
+      headers: {
+        origin: node.url,
+        'content-type': 'application/json',
+        cookie: `__Host-holdfast=${token}; ${cookie}`,
+      },
+      body: JSON.stringify({ proof: await proof(key, addKeyPath), voucher }),
+    })
+    return JSON.parse(body).result?.data
+  }
+  const reads = async (key: DeviceKey, token = anna.token) => {
+    const dpop = await key.proof({ htm: 'GET', htu: `${node.url}/trpc/messages.page` })
+    const path = `/trpc/messages.page?input=${encodeURIComponent(JSON.stringify({ channel }))}`
+    return (
+      (await node.http().call(path, { headers: { authorization: `Bearer ${token}`, dpop } })).status === 200
+    )
+  }
+
+  expect(await store(enrolled, 'https://other.example')).toBe('')
+  const cookie = await store(enrolled)
+  expect(await addKey(anna.token, added, '')).toBe(false)
+  expect(await addKey(anna.token, added, await store(added))).toBe(false)
+  expect(await addKey(anna.token, added, '', await proof(enrolled, '/trpc/auth.login'))).toBe(false)
+  expect(await addKey(ben.token, added, cookie)).toBe(false)
+  expect(await reads(added)).toBe(false)
+  expect(await addKey(anna.token, added, cookie)).toBe(true)
+  expect([await reads(added), await reads(enrolled)]).toEqual([true, true])
+  const once = await proof(added, voucherPagePath)
+  expect(await addKey(anna.token, linked, '', once)).toBe(true)
+  expect(await addKey(anna.token, await newKey(), '', once)).toBe(false)
+  expect(await anna.api.devices.mine.query()).toMatchObject([
+    { keys: [enrolled, added, linked].map(({ thumbprint }) => thumbprint) },
+  ])
+  expect(await anna.api.devices.origins.query()).toContain(node.url)
+
+  await node.owner.api.devices.revoke.mutate({ id })
+  using fetch = createNodeFetch({ ca: node.ca })
+  const { token } = await login({ urls: [node.url], name: anna.name, password: testPassword, fetch })
+  expect(await reads(added, token)).toBe(false)
+  expect(await addKey(token, await newKey(), cookie)).toBe(false)
 })
 
 test('where devices are demanded, talk without one is refused', async () => {

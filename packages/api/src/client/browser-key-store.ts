@@ -22,10 +22,19 @@ export async function loadBrowserKey(): Promise<DeviceKey | null> {
 
 /** Makes a key for this browser in the place of any former one. */
 export async function createBrowserKey(): Promise<DeviceKey> {
+  const { key, store } = await proposeBrowserKey()
+  await store()
+  return key
+}
+
+/** A new key, which replaces the browser's only when `store` is called. */
+export async function proposeBrowserKey(): Promise<{ key: DeviceKey; store: () => Promise<unknown> }> {
   const { deviceKeyOf, generateKeyPair } = await deviceKeys()
   const pair = await generateKeyPair({ extractable: false })
-  await withKeys('readwrite', (store) => store.put(pair, keyName))
-  return deviceKeyOf(pair)
+  return {
+    key: await deviceKeyOf(pair),
+    store: () => withKeys('readwrite', (store) => store.put(pair, keyName)),
+  }
 }
 
 export async function removeBrowserKey(): Promise<void> {

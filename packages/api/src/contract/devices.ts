@@ -13,6 +13,14 @@ export const deviceEnrol = z.object({
 })
 export type DeviceEnrol = z.infer<typeof deviceEnrol>
 
+export const deviceAddKey = z.object({
+  /** DPoP proof by the new key. */
+  proof: deviceEnrol.shape.proof,
+  /** A single-use voucher (device-voucher.ts). Absent: the voucher in the cookie counts. */
+  voucher: deviceEnrol.shape.proof.optional(),
+})
+export type DeviceAddKey = z.infer<typeof deviceAddKey> & { storedVoucher: string | null; origin: string }
+
 export const devicesQuery = z
   .object({
     ...listQuery.unwrap().shape,
@@ -105,11 +113,17 @@ export const deviceSite = ({ site, lastConnection }: DeviceView): string =>
 
 export interface DeviceDetail extends DeviceView {
   certificate: string | null
+  /** In the list of one's own devices: the thumbprints of a browser's keys at all origins. */
+  keys?: string[]
 }
 
 export interface DevicesApi {
   challenge(caller: Caller): Promise<{ nonce: string; expiresAt: number }>
   enrol(value: DeviceEnrol, caller: Caller): Promise<DeviceDetail>
+  /** False: no approved device of the caller vouches for the key, or the key is taken. */
+  addKey(value: DeviceAddKey, caller: Caller): Promise<boolean>
+  /** The origins to which a page may hand a voucher. */
+  origins(): Promise<string[]>
   mine(caller: Caller): Promise<DeviceDetail[]>
   list(query: DevicesQuery, caller: Caller): Promise<Page<DeviceView>>
   get(value: { id: string }, caller: Caller): Promise<DeviceDetail>

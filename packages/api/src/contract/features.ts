@@ -49,6 +49,8 @@ export const features = {
   defaultDelivery: '0.6.0',
   /** An owner accepts a new CA of the site certificate, and its certificate waits for that. */
   acceptedAnchors: '0.6.0',
+  /** An approved browser has a key for each origin. */
+  extraDeviceKeys: '0.6.0',
 } as const
 
 export type Feature = keyof typeof features

@@ -174,6 +174,8 @@ export const policy = {
   'storedFiles.nodes': { who: ['owner', 'security', 'operator'], result: 'shows' },
   'devices.challenge': { who: 'session', result: 'own' },
   'devices.enrol': { who: 'session', result: 'own' },
+  'devices.addKey': { who: 'session', result: 'own' },
+  'devices.origins': { who: 'session', result: 'own' },
   'devices.mine': { who: 'session', result: 'own' },
   'devices.list': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'shows' },
   'devices.get': { who: ['owner', 'security', 'operator', 'helpdesk'], result: 'shows' },
@@ -329,6 +331,7 @@ export const beforePasswordChange: ReadonlySet<string> = new Set([
   'devices.mine',
   'devices.challenge',
   'devices.enrol',
+  'devices.addKey',
 ])
 
 /** What a session can do that was shown on no approved device, where the facility demands one. */

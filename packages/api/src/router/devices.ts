@@ -1,5 +1,6 @@
 import { idInput } from '../contract/calls.ts'
 import {
+  deviceAddKey,
   deviceEnrol,
   deviceOfflineAlert,
   deviceRevoke,
@@ -13,6 +14,14 @@ export const devices = router({
   enrol: procedure
     .input(deviceEnrol)
     .mutation(({ ctx, input }) => ctx.services.devices.enrol(input, ctx.caller)),
+  addKey: procedure
+    .input(deviceAddKey)
+    .mutation(({ ctx: { services, caller, cookieOrigin, storedVoucher = null }, input }) =>
+      cookieOrigin === undefined
+        ? false
+        : services.devices.addKey({ ...input, storedVoucher, origin: cookieOrigin }, caller),
+    ),
+  origins: procedure.query(({ ctx }) => ctx.services.devices.origins()),
   mine: procedure.query(({ ctx }) => ctx.services.devices.mine(ctx.caller)),
   list: procedure.input(devicesQuery).query(({ ctx, input }) => ctx.services.devices.list(input, ctx.caller)),
   get: procedure.input(idInput).query(({ ctx, input }) => ctx.services.devices.get(input, ctx.caller)),

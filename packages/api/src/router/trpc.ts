@@ -21,6 +21,8 @@ export interface Context {
   origin: Origin
   /** The origin of the page, if its session cookie authenticated this request. */
   cookieOrigin?: string | undefined
+  /** The device voucher in the request's cookie. */
+  storedVoucher?: string | null
   /** Resolves when it is this caller's turn to have a call carried out. */
   turn(): Promise<void>
   /** Adds defaults that depend on the connection to a raw input. */

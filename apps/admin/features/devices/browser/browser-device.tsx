@@ -31,6 +31,7 @@ import { api, queryClient, trpc } from '../../../lib/api.ts'
 import { browserKeyOptions } from '../../../lib/auth/call-proof.ts'
 import { paths } from '../../../lib/paths.ts'
 import { ApprovalCode } from '../registry/approval-code.tsx'
+import { ApprovedElsewhere } from './approved-elsewhere.tsx'
 import { browserName, platformName } from './browser-name.ts'
 import { useBrowserDevice } from './use-browser-device.ts'
 
@@ -48,7 +49,10 @@ export function BrowserDeviceDialog({ onClose }: { onClose: () => void }) {
         {!isLoaded ? (
           key.error === null && mine.error === null && <Spinner aria-label={t`Loading`} />
         ) : device === undefined ? (
-          <EnrolForm />
+          <>
+            <ApprovedElsewhere />
+            <EnrolForm />
+          </>
         ) : (
           <EnrolledDevice device={device} deviceKey={key.data ?? null} />
         )}

@@ -1,14 +1,25 @@
 'use client'
+import { isPager } from '@holdfast/api/contract/pager-link'
 import { useQuery } from '@tanstack/react-query'
 import { trpc } from '../../../lib/api.ts'
-import { browserKeyOptions } from '../../../lib/auth/call-proof.ts'
+import { browserKeyOptions, deviceWithKey } from '../../../lib/auth/call-proof.ts'
 
 /** This browser's key and the node's record of it. */
 export function useBrowserDevice() {
   const key = useQuery(browserKeyOptions)
   const mine = useQuery(trpc.devices.mine.queryOptions())
-  const device = mine.data?.find((each) => each.thumbprint === key.data?.thumbprint)
-  return { key, mine, device, isLoaded: key.data !== undefined && mine.data !== undefined }
+  const device = deviceWithKey(mine.data, key.data)
+  /** This may be the same browser, approved at another of the facility's addresses. */
+  const isApprovedElsewhere =
+    device?.status !== 'approved' &&
+    mine.data?.some((each) => each.status === 'approved' && !isPager(each)) === true
+  return {
+    key,
+    mine,
+    device,
+    isApprovedElsewhere,
+    isLoaded: key.data !== undefined && mine.data !== undefined,
+  }
 }
 
 /**

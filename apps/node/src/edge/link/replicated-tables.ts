@@ -101,6 +101,7 @@ const records = {
       'status',
       'expiresAt',
       'enrolledAt',
+      'extraKeys',
     ],
     excluded: ['certificate', 'serial', 'tags', 'decidedAt', 'decidedBy', 'lastSeenAt'],
   },

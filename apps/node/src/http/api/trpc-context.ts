@@ -19,6 +19,7 @@ import {
   provenance,
   sessionCookie,
   signedOutCookieRemoval,
+  storedVoucher,
 } from '../request.ts'
 
 /**
@@ -97,6 +98,7 @@ export function requestContext(
     lapse: () => called.caller && dependencies.lapseOf(called.caller),
     origin: { ...originOf(request), host: request.headers.host ?? '', ...(browser !== null && { browser }) },
     cookieOrigin: credentialsOf(request)?.viaCookie ? request.headers.origin : undefined,
+    storedVoucher: storedVoucher(request),
     turn: () => turnOf(dependencies, called.caller, request),
     completeInput: (path, input) =>
       withDefaultNode(path, input, () =>

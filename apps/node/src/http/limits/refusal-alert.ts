@@ -15,7 +15,8 @@ export interface ConnectionRefusal {
 }
 
 interface Options {
-  incidents: Pick<Incidents, 'report'>
+  /** Null on a relay, which only logs. */
+  incidents: Pick<Incidents, 'report'> | null
   clock: Pick<Clock, 'monotonic'>
   logger: Pick<Logger, 'warn'>
 }
@@ -30,6 +31,6 @@ export function refusalAlert({ incidents, clock, logger }: Options): (refusal: C
       setting === 'maxConnections'
         ? msg`The node has refused clients because it reached its limit of ${limit} connections. Raise maxConnections in its settings.`
         : msg`The node has refused ${address} because that address reached its limit of ${limit} connections. If many people share the address, raise maxConnectionsPerAddress in the node’s settings.`
-    incidents.report({ level: 'warning', code: `connection-limit:${setting}`, message, keepMs })
+    incidents?.report({ level: 'warning', code: `connection-limit:${setting}`, message, keepMs })
   }
 }

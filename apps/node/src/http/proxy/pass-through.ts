@@ -9,6 +9,7 @@ import type { Part } from '../../data/part.ts'
 import { unmapped } from '../../platform/address-scope.ts'
 import { DeadPeers, deadPeerLimits } from '../../platform/dead-peers.ts'
 import type { Prove } from '../../trust/relay-proof.ts'
+import type { ConnectionRefusal } from '../limits/refusal-alert.ts'
 import { clientAddress } from '../server/client-address.ts'
 import { listen } from '../server/listen.ts'
 import { ManagedListeners } from '../server/managed-listeners.ts'
@@ -25,6 +26,7 @@ export interface PassThroughOptions {
   listeningSockets: readonly number[]
   nodes: Pick<ReadyNodes, 'orderFor' | 'missed'>
   prove: Prove
+  onConnectionLimit?: (refusal: ConnectionRefusal) => void
 }
 
 export class PassThrough implements Part {
@@ -53,6 +55,13 @@ export class PassThrough implements Part {
     const { host, port, maxConnections } = config
     const server = createServer({ noDelay: true, pauseOnConnect: true }, (client) => this.#take(client))
     server.maxConnections = maxConnections
+    server.on('drop', (dropped) =>
+      this.#o.onConnectionLimit?.({
+        setting: 'maxConnections',
+        limit: maxConnections,
+        address: dropped?.remoteAddress ?? '',
+      }),
+    )
     await listen(server, host, port)
     this.#server = server
     this.#managed = await ManagedListeners.start(listeningSockets, server, config)

@@ -5,6 +5,7 @@ import type { Duplex } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { TLSSocket } from 'node:tls'
 import type { Caller } from '@holdfast/api/contract/calls'
+import { voucherCookiePath } from '@holdfast/api/contract/device-voucher'
 import { HoldfastError } from '@holdfast/api/contract/errors'
 import { closeCodes } from '@holdfast/api/contract/frames'
 import { ErrorBoundary } from '../../platform/error-boundary.ts'
@@ -46,6 +47,7 @@ import { answerPage, isMemberPage } from './other-pages.ts'
 import { inOrder } from './pipelining.ts'
 import { type ContextsByName, contextsByName, handshakeCallbacks, secureContextOptions } from './tls.ts'
 import { clientPath, Upgrades } from './upgrades.ts'
+import { storeVoucher } from './voucher-cookie.ts'
 
 /** The node's one public port; docs/reference/http.md says what it answers. */
 export class HttpServer implements AsyncDisposable {
@@ -298,6 +300,10 @@ export class HttpServer implements AsyncDisposable {
   async #route(request: IncomingMessage, response: ServerResponse, path: string): Promise<void> {
     if (this.#pagers?.serves(path))
       return this.#pagers.handle(request, response, () => this.#admission.takeOpen(request, response))
+    if (path === voucherCookiePath) {
+      this.#admission.takeOpen(request, response)
+      return storeVoucher(this.#dependencies, request, response)
+    }
     const isApi = [trpcPrefix, hooksPrefix, apiPrefix, filesPrefix].some((prefix) => path.startsWith(prefix))
     const isOwnRoute = isApi || this.#endpoint(path) !== null
     const publish = isOwnRoute

@@ -9,7 +9,7 @@ import {
 import { demand } from '@holdfast/api/contract/permissions/refusal'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
-import type { DeviceRecord } from '../directory.ts'
+import { type DeviceRecord, keysOf } from '../directory.ts'
 import { tell } from '../notices.ts'
 import { countDevicesFromNow } from './closed-history.ts'
 import { recordConnections } from './device-connections.ts'
@@ -18,6 +18,8 @@ import { demandSession, noteShown, revokeDevice } from './session-locations.ts'
 
 /** Devices that one person may have enrolled and not revoked. */
 const maxDevicesPerPerson = 50
+/** A browser has a key for each origin. The oldest gives way, and its page adds it again when it is next opened. */
+const maxExtraKeys = 16
 
 export interface IssuedCertificate {
   pem: string
@@ -136,6 +138,28 @@ const approve: Handler<{ id: string; certificate: IssuedCertificate | null }> = 
   })
 }
 
+const addKey: Handler<{ id: string; thumbprint: string; origin: string; session: string }> = (
+  applying,
+  p,
+  actor,
+) => {
+  const device = deviceOf(applying, p.id)
+  demandSession(applying, p.session)
+  if (device.personId !== actor.id || device.status !== 'approved')
+    refuse('not-found', msg`There is no such device.`)
+  if (applying.directory.devicesByThumbprint.has(p.thumbprint))
+    refuse('conflict', msg`A device with this key is already enrolled.`)
+  const extraKeys = [...keysOf(device).slice(1), p.thumbprint].slice(-maxExtraKeys)
+  applying.run('UPDATE device SET extraKeys = ? WHERE id = ?', extraKeys.join(' '), p.id)
+  applying.changed('device', p.id)
+  noteShown(applying, p.session, p.id)
+  applying.audit(actor, {
+    action: 'device.key-added',
+    target: p.id,
+    detail: { name: device.name, person: device.personId, thumbprint: p.thumbprint, origin: p.origin },
+  })
+}
+
 function demandRank({ directory: { people } }: Applying, { personId }: DeviceRecord, actor: Actor): void {
   const [by, holder] = [people.get(actor.id), people.get(personId)]
   if (by && holder) demand(deviceChangeRefusal(by, holder))
@@ -206,6 +230,7 @@ const setOfflineAlert: Handler<{ id: string; minutes: number | null; previous?: 
 export const deviceHandlers = {
   'device.enrol': { apply: enrol, by: 'person' },
   'device.approve': { apply: approve, by: 'person' },
+  'device.addKey': { apply: addKey, by: 'person' },
   'device.revoke': { apply: revoke, by: 'person' },
   'device.update': { apply: update, by: 'person' },
   'device.setOfflineAlert': { apply: setOfflineAlert, by: 'person' },

@@ -83,6 +83,7 @@ export const actions: Coverage = {
       profiles.list profiles.get profiles.update profiles.clear profiles.picture notices.list notices.seen tokens.list tokens.create
       ownership.list ownership.takeOver
       tokens.rotate tokens.setPushCa tokens.setAlarmRule tokens.setHeartbeat tokens.setNetworks tokens.setSnmpUser tokens.revoke devices.challenge devices.enrol
+      devices.addKey devices.origins
       devices.mine devices.list devices.get devices.connections devices.setOfflineAlert devices.approve devices.revoke
       devices.update pagers.add pagers.mine pagers.test pagers.enableOfflineAlert pagers.remove`),
     'returns the rules that staff have written for a source, and presets': words(`
@@ -168,6 +169,7 @@ export const routes: Coverage = {
     'serves files that are the same for everyone': words(`
       / /index /locales /manual /sdk /sw.js /manifest.webmanifest /trust /ca.pem /ca.crt /ca.mobileconfig /ca-embedded.pem`),
     'accepts a message, and returns at most its own text': words('/hooks /message /TOPIC /send /trigger'),
+    'sets a cookie, and returns nothing': words('/devices'),
     'serves profile pictures or encrypted backups': words('/pictures /backups'),
     'replicates to an edge node, whose own read paths are probed': words('/edge'),
   },

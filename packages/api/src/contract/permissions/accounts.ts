@@ -177,3 +177,6 @@ export const nodeSettingRefusal = ({ role }: Pick<User, 'role'>, key: string): R
         msg`Only an owner can change trustedProxies, because a trusted proxy can claim any client address.`,
       )
     : null
+
+/** Whether a recovery code lets someone in without an approved device. An owner may have nobody to approve a new one. */
+export const recoversWithoutDevice = (role: Role | undefined): boolean => role === 'owner'

@@ -1,5 +1,13 @@
 import type { Caller, Page } from '@holdfast/api/contract/calls'
+import {
+  addKeyPath,
+  storedVoucherMs,
+  storedVoucherNonce,
+  voucherCookiePath,
+  voucherPagePath,
+} from '@holdfast/api/contract/device-voucher'
 import type {
+  DeviceAddKey,
   DeviceConnection,
   DeviceDetail,
   DeviceEnrol,
@@ -20,8 +28,9 @@ import { lru } from '../../../platform/lru.ts'
 import { newId, randomToken } from '../../../platform/random.ts'
 import type { IssuedCertificate } from '../../../state/apply/devices.ts'
 import { callerActor } from '../../../state/commands.ts'
-import type { Directory } from '../../../state/directory.ts'
+import { type DeviceRecord, type Directory, keysOf } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import { deviceAuthority, issueDeviceCertificate, type KeyedCertificate } from '../../../trust/ca.ts'
 import type { DpopVerifier, PublicJwk } from '../../../trust/dpop.ts'
 import { issuerOf } from '../../../trust/files.ts'
@@ -32,6 +41,8 @@ import { DeviceQueries } from './queries.ts'
 const challengeMs = 120_000
 /** Challenges open at once; the oldest give way. */
 const maxChallenges = 10_000
+/** The scheme, the longest DNS name and a port. */
+const maxOriginLength = 267
 
 export interface DevicesOptions {
   directory: Directory
@@ -40,6 +51,7 @@ export interface DevicesOptions {
   dpop: DpopVerifier
   authority: () => KeyedCertificate
   clock: Clock
+  facilityOrigins: () => string[]
 }
 
 /** Enrolment: 1 challenge · 2 proof of the device's own key over it · 3 approval by policy or person · 4 certificate. */
@@ -90,8 +102,39 @@ export class DevicesService {
     return this.detail(id)
   }
 
+  /** A page tries this whenever it lacks an approved key, so a missing or useless voucher is not an error. */
+  async addKey(value: DeviceAddKey, caller: Caller): Promise<boolean> {
+    const { directory, dpop, proposer } = this.o
+    const device = await this.vouchingDevice(value)
+    if (device?.personId !== caller.personId || device.status !== 'approved') return false
+    const { thumbprint } = await dpop.verify(value.proof, { method: 'POST', path: addKeyPath })
+    if (directory.devicesByThumbprint.has(thumbprint) || !coreSupports(directory, 'extraDeviceKeys'))
+      return false
+    await proposer.propose('device.addKey', callerActor(caller), {
+      id: device.id,
+      thumbprint,
+      origin: value.origin.slice(0, maxOriginLength),
+      session: caller.sessionId,
+    })
+    return true
+  }
+
+  private async vouchingDevice({ voucher, storedVoucher }: DeviceAddKey): Promise<DeviceRecord | undefined> {
+    const stored = { path: voucherCookiePath, nonce: storedVoucherNonce, maxAgeMs: storedVoucherMs }
+    const expected = { method: 'POST', ...(voucher === undefined ? stored : { path: voucherPagePath }) }
+    const signer = await this.o.dpop.verify(voucher ?? storedVoucher ?? '', expected).catch(() => null)
+    return signer === null ? undefined : this.o.directory.devicesByThumbprint.get(signer.thumbprint)
+  }
+
+  async origins(): Promise<string[]> {
+    return this.o.facilityOrigins()
+  }
+
   async mine(caller: Caller): Promise<DeviceDetail[]> {
-    return this.o.queries.ofPerson(caller.personId)
+    return this.o.queries.ofPerson(caller.personId).map((view) => {
+      const device = this.o.directory.devices.get(view.id)
+      return device ? { ...view, keys: keysOf(device) } : view
+    })
   }
 
   async list(query: DevicesQuery, _caller: Caller): Promise<Page<DeviceView>> {
@@ -182,6 +225,11 @@ export function devicesPart(
     Pick<StateView, 'db' | 'folder'> & { presence: Presence },
 ): Part {
   const queries = new DeviceQueries(o.db, o.presence)
-  const devices = new DevicesService({ ...o, queries, authority: () => issuerOf(o.folder.trust.authority) })
+  const devices = new DevicesService({
+    ...o,
+    queries,
+
+    authority: () => issuerOf(o.folder.trust.authority),
+  })
   return { name: 'devices', service: 'devices', api: { devices } }
 }

@@ -12,6 +12,7 @@
 import { deviceRequired } from '@holdfast/api/contract/access'
 import type { Caller } from '@holdfast/api/contract/calls'
 import { isPager } from '@holdfast/api/contract/pager-link'
+import { recoversWithoutDevice } from '@holdfast/api/contract/permissions/accounts'
 import { recovered, wasShownOn } from '../../../state/apply/session-locations.ts'
 import type { Directory, SessionRecord } from '../../../state/directory.ts'
 import { facilitySettings } from '../../../state/facility-settings.ts'
@@ -31,7 +32,7 @@ export function isOnDevice(
   deviceId: string | null,
 ): boolean {
   if (deviceId !== null) return true
-  if (wasShownOn(session, recovered) && people.get(session.personId)?.role === 'owner') return true
+  if (wasShownOn(session, recovered) && recoversWithoutDevice(people.get(session.personId)?.role)) return true
   return session.shownOn.split(' ').some((id) => devices.get(id)?.status === 'approved')
 }
 

@@ -35,6 +35,13 @@ export class MemberOrigins {
     )
   }
 
+  /** Every origin that `has` accepts. */
+  all(): string[] {
+    return [...this.#o.directory.nodes.values()].flatMap((node) =>
+      originsOf(this.#hostsOf(node), node.httpsPort),
+    )
+  }
+
   /** The members to which a page can fail over. A page at a site name gets site names, because its browser may not trust the facility's CA. */
   targets(exceptId?: string, isSiteName = false): FailoverNode[] {
     const { nodes } = this.#o.directory
@@ -64,6 +71,11 @@ export class MemberOrigins {
 }
 
 const originOf = (host: string, port: number): string | undefined => URL.parse(httpsUrl(host, port))?.origin
+
+export const originsOf = (hosts: readonly string[], port: number | null): string[] =>
+  hosts.flatMap((host) =>
+    [port ?? defaultHttpsPort, defaultHttpsPort].flatMap((each) => originOf(host, each) ?? []),
+  )
 
 function certifiedHosts(pem: string): string[] {
   // A member that is still joining has none.

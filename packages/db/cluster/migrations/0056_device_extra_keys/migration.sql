@@ -1,0 +1,2 @@
+-- AlterTable
+ALTER TABLE "device" ADD COLUMN "extraKeys" TEXT NOT NULL DEFAULT '';
