@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises'
 import { workbook } from '@holdfast/api/client/people-import/workbook-fixture'
 import { addPerson, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
@@ -57,7 +58,11 @@ test('a workbook is previewed, and imported once its login names are chosen', { 
   await expectAccessible(page)
   // The first request is lost.
   await page.route('**/people.addMany*', (route) => route.abort(), { times: 1 })
+  const saved = page.waitForEvent('download')
   await confirm.click()
+  // The person who already has an account gets no password.
+  const sheet = await readFile(await (await saved).path(), 'utf8')
+  expect(sheet.trimEnd().split('\r\n').slice(1)).toEqual([expect.stringContaining(name)])
   await expect(dialog.getByText('1 person added, 1 line refused, 2 skipped')).toBeVisible()
   await dialog.getByRole('button', { name: 'Done' }).click()
   await page.getByRole('textbox', { name: 'Search people' }).fill(name)

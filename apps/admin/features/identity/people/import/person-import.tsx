@@ -62,13 +62,15 @@ export function PersonImport({ onClose }: { onClose: () => void }) {
     gcTime: 0,
     mutationFn: async ({ people, refused: invalid, skipped }: PeopleFile): Promise<Outcome> => {
       setDone(0)
-      const hasMade = people.some(({ isMade }) => isMade)
+      // Checked again, because the preview may be old or may have failed. A refused person may have an account with another password.
+      const { added: accepted, refused: rejected } = await checkPeople(api, people)
+      const hasMade = accepted.some(({ isMade }) => isMade)
       // First: a password that only this page knows would be lost with it.
-      if (hasMade) downloadText('holdfast-passwords.csv', passwordSheet(people), csvType)
-      const { added, refused } = await importPeople(api, people, setDone, isUnanswered)
+      if (hasMade) downloadText('holdfast-passwords.csv', passwordSheet(accepted), csvType)
+      const { added, refused } = await importPeople(api, accepted, setDone, isUnanswered)
       return {
         added,
-        refused: [...invalid, ...refused].toSorted((a, b) => a.line - b.line),
+        refused: [...invalid, ...rejected, ...refused].toSorted((a, b) => a.line - b.line),
         skipped,
         isSheetWrong: hasMade && refused.length > 0,
       }
@@ -87,7 +89,8 @@ export function PersonImport({ onClose }: { onClose: () => void }) {
   }
 
   if (run.data !== undefined) return <ImportOutcome {...run.data} onClose={onClose} />
-  const isReady = file !== null && check !== null && (check.result?.added ?? file.people).length > 0
+  const total = (check?.result?.added ?? file?.people ?? []).length
+  const isReady = file !== null && check !== null && total > 0
   return (
     <ActionDialog
       title={t`Import people`}
@@ -132,8 +135,8 @@ export function PersonImport({ onClose }: { onClose: () => void }) {
         <Progress
           aria-label={t`Import`}
           title={t`Importing`}
-          value={(100 * done) / file.people.length}
-          label={t`${done} of ${{ total: file.people.length }}`}
+          value={(100 * done) / total}
+          label={t`${done} of ${{ total }}`}
         />
       )}
       {file !== null && source !== undefined && !run.isPending && (
