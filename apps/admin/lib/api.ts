@@ -7,6 +7,7 @@ import { MutationCache, QueryCache, QueryClient } from '@tanstack/react-query'
 import { createTRPCClient, createTRPCUntypedClient, httpLink, TRPCClientError } from '@trpc/client'
 import { createTRPCOptionsProxy } from '@trpc/tanstack-react-query'
 import { signingKey } from './auth/call-proof.ts'
+import { policyLink, roleRefusal } from './auth/policy-link.ts'
 import { proofLink } from './auth/proof-link.ts'
 import { betweenSignIns, reportSessionEnd } from './auth/session-end.ts'
 import { learnNodeTime } from './clock.ts'
@@ -43,6 +44,7 @@ export function noteFailure(error: unknown): void {
 const ownNode = createTRPCUntypedClient({ links: [httpLink<AppRouter>({ url: endpoint })] })
 const forgetCredential = async () => await (await loadFailover())?.forget()
 const knownSession = () => queryClient.getQueryData(trpc.auth.me.queryKey())
+const refusalOf = (path: string): TRPCClientError<AppRouter> | null => roleRefusal(knownSession(), path)
 
 function endSession(refusal: unknown): void {
   void forgetCredential()
@@ -95,6 +97,7 @@ const http = createTRPCUntypedClient({ links: [overHttp] })
 export const liveQueries: LiveQueries = new LiveQueries({
   fetch: (path, input) => (path === 'auth.failover' ? http.mutation(path, input) : http.query(path, input)),
   toError: (error) => TRPCClientError.from({ error }),
+  refusalOf,
 })
 
 export const queryClient = new QueryClient({
@@ -133,7 +136,7 @@ async function fetchFromNode(input: string, init: RequestInit): Promise<Response
 
 /** Calls without React: `api.auth.logout.mutate()`. */
 export const api = createTRPCClient<AppRouter>({
-  links: [proofLink(), liveLink(liveQueries), overHttp],
+  links: [policyLink(refusalOf), proofLink(), liveLink(liveQueries), overHttp],
 })
 
 /** Options for TanStack Query: `useQuery(trpc.people.list.queryOptions({ text }))`. */

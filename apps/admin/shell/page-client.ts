@@ -4,6 +4,7 @@ import { Client, type ClientOptions } from '@holdfast/api/client'
 import type { DeviceKey } from '@holdfast/api/client/device-key'
 import { NodeList } from '@holdfast/api/client/node-list'
 import type { SocketLike } from '@holdfast/api/client/socket'
+import { roles } from '@holdfast/api/contract/policy'
 import { keepRunning } from '../features/alarms/reach/keep-running.ts'
 import { reportSound } from '../features/alarms/reach/report-sound.ts'
 import { liveQueries, queryClient, recheckSession, trpc } from '../lib/api.ts'
@@ -90,6 +91,10 @@ export function createPageClient({
   document.addEventListener('visibilitychange', onVisibility)
   const endings = [
     () => document.removeEventListener('visibilitychange', onVisibility),
+    // Before `attach`, whose subscriptions follow in a later microtask. The client stores its user just after this event.
+    client.on('state', ({ state }) => {
+      if (state === 'syncing') queueMicrotask(() => learnRole(client.person?.role))
+    }),
     liveQueries.attach(client),
     pollWhileRefused(client, onAdmitted),
     client.on('result', ({ at = Number.NaN }) => {
@@ -118,4 +123,13 @@ export function createPageClient({
     for (const each of endings) each()
   }
   return { client, nodes, end }
+}
+
+/** A change of role ends the connection. The page must know the new role before it subscribes again, or the node would audit refusals. */
+function learnRole(reported: string | undefined): void {
+  const role = roles.find((each) => each === reported)
+  const key = trpc.auth.me.queryKey()
+  const me = queryClient.getQueryData(key)
+  if (role !== undefined && me !== undefined && me.role !== role)
+    queryClient.setQueryData(key, { ...me, role })
 }

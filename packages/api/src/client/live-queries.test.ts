@@ -7,13 +7,14 @@ import { LiveQueries } from './live-queries.ts'
 const settled = () => new Promise((resolve) => setImmediate(resolve))
 
 /** A client whose frames and HTTP calls the test answers. */
-function page() {
+function page(forbidden = new Set<string>()) {
   const events = new Emitter<{ state: { state: ConnectionState }; result: ResultFrame }>()
   const sent: ClientFrame[] = []
   const fetches: PromiseWithResolvers<unknown>[] = []
   const live = new LiveQueries({
     fetch: () => fetches[fetches.push(Promise.withResolvers()) - 1]!.promise,
     toError: ({ message }) => new Error(message),
+    refusalOf: (path) => (forbidden.has(path) ? new Error('forbidden') : null),
   })
   const socket = { on: events.on.bind(events), write: (frame: ClientFrame) => sent.push(frame) }
   live.attach({ ...socket, state: 'idle' } as never)
@@ -51,6 +52,21 @@ test('a view that mounts sends 1 frame, and a kept result is not sent again', as
     { t: 'unsubscribe', id: 1 },
     { t: 'query', id: 2, path: 'duty.list', subscribe: true, version: 'b' },
   ])
+})
+
+test('a subscription that the role forbids is not sent, and follows a change of role', async () => {
+  const forbidden = new Set(['profiles.get'])
+  const { sent, show, enter } = page(forbidden)
+  const errors: unknown[] = []
+  await enter('syncing')
+  for (const path of ['profiles.get', 'audit.search']) show(path, { onError: () => errors.push(path) })
+  await settled()
+  await enter('waiting')
+  forbidden.clear()
+  forbidden.add('audit.search')
+  await enter('syncing')
+  expect(sent).toMatchObject([{ path: 'audit.search' }, { path: 'profiles.get' }])
+  expect(errors).toEqual(['profiles.get', 'audit.search'])
 })
 
 test('a query waits for an expected connection, and uses HTTP if that fails or is lost', async () => {

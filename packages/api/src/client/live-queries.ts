@@ -10,6 +10,8 @@ export interface LiveQueriesOptions {
   /** Makes the call over HTTP: without a connection, or when the node asks for it. */
   fetch(path: string, input: unknown): Promise<unknown>
   toError(error: QueryError): Error
+  /** Why the user's role forbids the procedure. Such a query fails without being sent. */
+  refusalOf?(path: string): Error | null
 }
 
 export interface Listener {
@@ -169,7 +171,9 @@ export class LiveQueries {
       // After a failover, only the pages that someone looks at subscribe at once.
       if (subscribes && !isAwaited && this.#isHidden && !isBackground(entry)) continue
       this.#due.delete(entry)
-      if (socket !== null && (isAwaited || subscribes)) this.#send(entry, socket)
+      const refusal = this.#o.refusalOf?.(entry.path)
+      if (refusal) this.#fail(entry, refusal)
+      else if (socket !== null && (isAwaited || subscribes)) this.#send(entry, socket)
       else if (isAwaited) this.#fetch(entry)
     }
   }

@@ -75,6 +75,7 @@ export function OverdueAlarms({ overdue }: Pick<AlarmHealthView, 'overdue'>) {
 }
 
 export function UnreachablePeople({ unreachable }: Pick<AlarmHealthView, 'unreachable'>) {
+  const may = useAllowed()
   if (unreachable.total === 0) return null
   return (
     <TitledCard title={t`People who cannot be rung`} isCompact>
@@ -87,7 +88,7 @@ export function UnreachablePeople({ unreachable }: Pick<AlarmHealthView, 'unreac
           <li key={id}>
             <span>{displayName}</span>
             <span className="hf-subtle">{hasPager ? t`Pager unreachable` : t`No approved pager`}</span>
-            <Link href={paths.people(id)}>{t`Check devices`}</Link>
+            {may('people.get') && <Link href={paths.people(id)}>{t`Check devices`}</Link>}
           </li>
         ))}
       </Rows>
