@@ -65,3 +65,11 @@ export function actionText(action: string): string {
 }
 
 export const actionMeaning = (action: string): string | null => known[action]?.meaning ?? null
+
+/** The actions whose titles contain `text`. The node has no translations, so a search sends them along. */
+export function actionsTitled(text: string): string[] {
+  const fold = (each: string) => each.toLowerCase().normalize()
+  return Object.entries(known)
+    .filter(([, { title }]) => fold(title).includes(fold(text)))
+    .map(([action]) => action)
+}

@@ -1,4 +1,6 @@
 /** The frames of live queries, at the core and at an edge node. */
+import type { AuditFilter } from '@holdfast/api/contract/audit'
+import { shownTargetName } from '@holdfast/api/contract/audit-target'
 import { queryLimits } from '@holdfast/api/contract/limits'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { connectAtSite, cutLink, startEdge } from '../edge-harness.ts'
@@ -36,6 +38,29 @@ test('a result is sent once per version, and errors are those of HTTP', async ()
   expect(await codeOf('auth.logout')).toBe('not-found')
   expect(await codeOf('constructor')).toBe('not-found')
   expect((await ann.api.auth.me.query()).name).toBe('ann')
+})
+
+test('the audit search finds current names, recorded names and the actions of a title', async () => {
+  const { api } = core.owner
+  const { id } = await core.newPerson({ name: 'ops' })
+  await api.people.setRole.mutate({ id, role: 'operator' })
+  await api.people.update.mutate({ id, displayName: 'Ølav Strauß' })
+  const actions = async (query: AuditFilter) =>
+    (await api.audit.search.query(query)).rows.map(({ action }) => action)
+  const all = ['person.updated', 'person.role', 'auth.login', 'person.added']
+  expect(await actions({ text: 'ølav STRAUSS' })).toEqual(all)
+  expect(await actions({ targetText: 'ølav' })).toEqual(all)
+  expect(await actions({ targetText: id })).toEqual(all)
+  expect(await actions({ targetText: 'operator' })).toEqual([])
+  expect(await actions({ target: id, text: 'Rolle geändert', textActions: ['person.role'] })).toEqual([
+    'person.role',
+  ])
+  const [login] = (await api.audit.search.query({ target: id, action: 'auth.login' })).rows
+  expect(await api.audit.get.query({ seq: login?.seq ?? 0 })).toMatchObject({ targetName: 'Ølav Strauß' })
+
+  await api.people.erase.mutate({ id })
+  const { rows } = await api.audit.search.query({ target: id, targetText: 'ops', action: 'auth.login' })
+  expect(rows.map(shownTargetName)).toEqual(['ops'])
 })
 
 test('a tab gets the presence of the people that it names, and a hidden one neither that nor typing', async () => {

@@ -4,6 +4,9 @@ import { type Caller, listQuery, type Page } from './calls.ts'
 import { limits } from './limits.ts'
 import { seqSchema } from './names.ts'
 
+/** More than the number of actions. */
+const maxTextActions = 1000
+
 export const auditQuery = z
   .object({
     ...listQuery.unwrap().shape,
@@ -11,6 +14,10 @@ export const auditQuery = z
     action: z.string().max(64).optional(),
     actor: z.string().max(64).optional(),
     target: z.string().max(64).optional(),
+    /** Part of the target's ID or name. */
+    targetText: z.string().max(limits.displayNameLength).optional(),
+    /** Events with these actions also match `text`. A client lists the actions whose titles in its language contain the text. */
+    textActions: z.array(z.string().max(64)).max(maxTextActions).optional(),
     /** Leaves out what nodes write by themselves. */
     peopleOnly: z.boolean().optional(),
     from: z.int().min(0).optional(),
@@ -71,6 +78,8 @@ export interface AuditView {
   action: string
   /** Id of what was acted on; empty when there is none. */
   target: string
+  /** The target's current name, if it is a person, group, channel, device or node that still exists. Absent in an export. */
+  targetName?: string
   outcome: 'done' | 'refused'
   /** Network address the request came from; empty for the node itself. */
   remote: string

@@ -16,15 +16,23 @@ import { api } from '../../../lib/api.ts'
 import { downloadText } from '../../../lib/download.ts'
 import { formatDateTime, formatNumber } from '../../../lib/format.ts'
 import { paths } from '../../../lib/paths.ts'
+import { actionOfPage } from '../../../session/navigation.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 
-/** The page that shows a target, told by the kind of its id. */
-function TargetLink({ target }: { target: string }) {
-  const kind = target.split('_', 1)[0]
-  if (kind === 'p') return <Link href={paths.people(target)}>{target}</Link>
-  if (kind === 'd') return <Link href={paths.devices(target)}>{target}</Link>
-  if (kind === 'c') return <Link href={paths.channels(target)}>{target}</Link>
-  return target
+/** By the prefix of the target's ID. */
+const targetPages = new Map([
+  ['p', paths.people],
+  ['d', paths.devices],
+  ['c', paths.channels],
+])
+
+/** Links to the target if it still exists, and the user may open its page. */
+function Target({ event }: { event: AuditView }) {
+  const may = useAllowed()
+  const { target, targetName } = event
+  const text = targetName === undefined ? target : `${targetName} (${target})`
+  const href = targetName && targetPages.get(target.split('_', 1)[0] ?? '')?.(target)
+  return href && may(actionOfPage(href) ?? 'auth.me') ? <Link href={href}>{text}</Link> : text
 }
 
 /** Saves a proof that the event is in the log, which can be checked without a node. */
@@ -66,7 +74,7 @@ export function AuditDetail({ event }: { event: AuditView }) {
           { term: t`Action`, value: <span className="hf-code">{event.action}</span> },
           { term: t`Actor`, value: `${event.actorName} (${event.actor})` },
           { term: t`Source`, value: event.remote },
-          { term: t`Target`, value: event.target !== '' && <TargetLink target={event.target} /> },
+          { term: t`Target`, value: event.target !== '' && <Target event={event} /> },
         ]}
       />
       {may('audit.prove') && <ProofButton seq={event.seq} />}

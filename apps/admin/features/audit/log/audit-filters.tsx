@@ -23,6 +23,7 @@ export interface AuditFilters {
   actor: Picked[]
   /** Login name, for roles that may not look people up. */
   actorName: string
+  /** Part of the target's name or ID. */
   target: string
   /** Without what nodes write by themselves. */
   isPeopleOnly: boolean
@@ -90,7 +91,7 @@ export function AuditFilterBar({ filters, onChange }: AuditFilterBarProps) {
       <TextInput
         className={css.target}
         aria-label={t`Target`}
-        placeholder={t`Target ID`}
+        placeholder={t`Target name or ID`}
         value={filters.target}
         onChange={(_event, target) => onChange({ target })}
       />

@@ -1,6 +1,7 @@
 'use client'
 
 import type { AuditView } from '@holdfast/api/contract/audit'
+import { shownTargetName } from '@holdfast/api/contract/audit-target'
 import { limits } from '@holdfast/api/contract/limits'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -10,7 +11,7 @@ import { HistoryIcon } from '@patternfly/react-icons/dist/esm/icons/history-icon
 import { ShieldAltIcon } from '@patternfly/react-icons/dist/esm/icons/shield-alt-icon'
 import { keepPreviousData, useMutation, useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
-import { actionText } from '../../../components/audit/action-text.ts'
+import { actionsTitled, actionText } from '../../../components/audit/action-text.ts'
 import { BusyButton } from '../../../components/busy-button.tsx'
 import { DetailDrawer } from '../../../components/details/detail-drawer.tsx'
 import { Ellipsis } from '../../../components/ellipsis.tsx'
@@ -21,7 +22,6 @@ import { useSettled } from '../../../components/hooks/use-settled.ts'
 import { PageHeader } from '../../../components/page/page-header.tsx'
 import { StatusLabel } from '../../../components/status-label.tsx'
 import { type Column, DataTable } from '../../../components/tables/data-table.tsx'
-import { usePaging } from '../../../components/tables/table-pagination.tsx'
 import { api, trpc } from '../../../lib/api.ts'
 import { formatDateTime, formatNumber } from '../../../lib/format.ts'
 import { useSelectedId } from '../../../lib/navigation/use-selected-id.ts'
@@ -31,8 +31,8 @@ import { ExportDialog } from './audit-export.tsx'
 import { AuditFilterBar, type AuditFilters, noFilters } from './audit-filters.tsx'
 import { CheckpointDisputes, CheckpointPanel } from './checkpoint-panel.tsx'
 import { ForwardingSection } from './forwarding-panel.tsx'
-import { TargetName } from './target-name.tsx'
 import { rangeBounds, rangeFault } from './time-range.ts'
+import { type AuditSearch, useKeptSearch, useStoredSearch } from './use-kept-search.ts'
 import { VerifyPanel } from './verify-panel.tsx'
 
 /** Presets move on in steps of this, so that a search stays the same while it is looked at. */
@@ -51,7 +51,7 @@ const columns: Column<AuditView>[] = [
   },
   { key: 'action', title: t`Action`, cell: (row) => actionText(row.action) },
   { key: 'actor', title: t`Actor`, cell: (row) => <Ellipsis text={row.actorName || row.actor} isShort /> },
-  { key: 'target', title: t`Target`, cell: (row) => <TargetName event={row} /> },
+  { key: 'target', title: t`Target`, cell: (row) => <Ellipsis text={shownTargetName(row)} isShort /> },
   {
     key: 'outcome',
     title: t`Outcome`,
@@ -69,10 +69,10 @@ function useAuditSearch(filters: AuditFilters, paging: { offset: number; limit: 
   const actorName = useSettled(filters.actorName.trim())
   const actor = filters.actor[0]?.id ?? actorName
   const set = {
-    ...(text === '' ? {} : { text }),
+    ...(text === '' ? {} : { text, textActions: actionsTitled(text) }),
     ...(filters.area === '' ? {} : { action: filters.area }),
     ...(actor === '' ? {} : { actor }),
-    ...(target === '' ? {} : { target }),
+    ...(target === '' ? {} : { targetText: target }),
     ...(filters.isPeopleOnly ? { peopleOnly: true } : {}),
     ...rangeBounds(filters.range, minute),
   }
@@ -87,15 +87,18 @@ function useAuditSearch(filters: AuditFilters, paging: { offset: number; limit: 
 }
 
 export function AuditPage() {
+  const stored = useStoredSearch()
+  return stored && <AuditLog initial={stored} />
+}
+
+function AuditLog({ initial }: { initial: AuditSearch }) {
   const may = useAllowed()
   const [selected, select] = useSelectedId()
-  const [filters, setFilters] = useState(noFilters)
+  const [search, setSearch] = useState(initial)
+  useKeptSearch(search)
+  const { filters, ...paging } = search
   const [isExporting, setIsExporting] = useState(false)
-  const paging = usePaging()
-  const { query, fault, filter, isFiltered } = useAuditSearch(filters, {
-    offset: paging.offset,
-    limit: paging.limit,
-  })
+  const { query, fault, filter, isFiltered } = useAuditSearch(filters, paging)
   const selectedSeq = selected === null ? null : Number(selected)
   const detail = useQuery(
     trpc.audit.get.queryOptions(
@@ -109,10 +112,8 @@ export function AuditPage() {
         ? api.audit.verify.mutate()
         : api.audit.verifyAgainst.mutate({ checkpoint: await saved.slice(0, limits.checkpointBytes).text() }),
   })
-  const change = (part: Partial<AuditFilters>) => {
-    setFilters((now) => ({ ...now, ...part }))
-    paging.reset()
-  }
+  const change = (part: Partial<AuditFilters>) =>
+    setSearch((now) => ({ ...now, filters: { ...now.filters, ...part }, offset: 0 }))
 
   return (
     <DetailDrawer
@@ -164,7 +165,11 @@ export function AuditPage() {
             rowKey={(row) => String(row.seq)}
             error={query.error}
             onRetry={() => void query.refetch()}
-            paging={{ ...paging, total: fault === null ? (query.data?.total ?? 0) : 0 }}
+            paging={{
+              ...paging,
+              total: fault === null ? (query.data?.total ?? 0) : 0,
+              onChange: (offset, limit) => setSearch((now) => ({ ...now, offset, limit })),
+            }}
             onOpen={(row) => select(String(row.seq))}
             openKey={selected}
             onClearFilters={isFiltered ? () => change(noFilters) : undefined}

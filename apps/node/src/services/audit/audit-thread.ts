@@ -11,13 +11,15 @@ import { answerCalls } from '../../platform/thread-calls.ts'
 import type { LeafRange } from '../../state/audit/merkle.ts'
 import { systemActor } from '../../state/commands.ts'
 import { AuditTree } from './audit-tree.ts'
-import { eventMatcher } from './text-match.ts'
+import { idsNamed, namesOf } from './current-names.ts'
+import { eventMatcher, targetMatcher } from './text-match.ts'
 import { type VerifyOptions, verifyAudit } from './verify.ts'
 
 export type AuditCalls = {
   search: { question: AuditQuery; answer: { rows: AuditRow[]; total: number } }
   matching: { question: { filter: AuditFilter; fromSeq: number; limit: number }; answer: AuditRow[] }
   rows: { question: { fromSeq: number; limit: number }; answer: AuditRow[] }
+  names: { question: string[]; answer: Map<string, string> }
   /** Leaf hashes of the Merkle tree (merkle.ts), one after the other in one buffer. */
   leaves: { question: { fromSeq: number; limit: number }; answer: Uint8Array }
   /** Roots of ranges of leaves, likewise. */
@@ -29,14 +31,17 @@ const db = openDatabase((workerData as { databaseFile: string }).databaseFile, {
 const tree = new AuditTree(db)
 const rows = db.prepare('SELECT seq, event, hash FROM audit_event WHERE seq >= ? ORDER BY seq LIMIT ?')
 
-/** The text filter of the current search. */
-let matches = eventMatcher('')
-db.function('matches_text', (event) => Number(matches(String(event))))
+/** The text filters of the current search, which `conditions` sets. */
+const matchers = { text: eventMatcher(''), target: targetMatcher('') }
+db.function('matches_text', (event) => Number(matchers.text(String(event))))
+db.function('matches_target', (event) => Number(matchers.target(String(event))))
+
+const inList = 'IN (SELECT value FROM json_each(?))'
 
 /** Conditions of a search and what they are bound to. */
 function conditions(query: AuditFilter, fromSeq?: number): { where: string; values: (string | number)[] } {
   const parts: { sql: string; values: (string | number)[] }[] = []
-  const { action, actor, target, text, peopleOnly, from, to } = query
+  const { action, actor, target, targetText, text, textActions = [], peopleOnly, from, to } = query
   if (action?.endsWith('.'))
     parts.push({ sql: 'action >= ? AND action < ?', values: [action, `${action.slice(0, -1)}/`] })
   else if (action) parts.push({ sql: 'action = ?', values: [action] })
@@ -50,7 +55,21 @@ function conditions(query: AuditFilter, fromSeq?: number): { where: string; valu
   if (from !== undefined) parts.push({ sql: 'at >= ?', values: [from] })
   if (to !== undefined) parts.push({ sql: 'at <= ?', values: [to] })
   if (fromSeq !== undefined) parts.push({ sql: 'seq >= ?', values: [fromSeq] })
-  if (text) parts.push({ sql: 'matches_text(event)', values: [] })
+  if (targetText) {
+    matchers.target = targetMatcher(targetText)
+    parts.push({
+      sql: `(target ${inList} OR matches_target(event))`,
+      values: [JSON.stringify(idsNamed(db, targetText))],
+    })
+  }
+  if (text) {
+    matchers.text = eventMatcher(text)
+    const ids = JSON.stringify(idsNamed(db, text))
+    parts.push({
+      sql: `(action ${inList} OR actor ${inList} OR target ${inList} OR matches_text(event))`,
+      values: [JSON.stringify(textActions), ids, ids],
+    })
+  }
   const where = parts.length === 0 ? '' : `WHERE ${parts.map((part) => part.sql).join(' AND ')}`
   return { where, values: parts.flatMap((part) => part.values) }
 }
@@ -60,7 +79,6 @@ answerCalls<AuditCalls>({
   answers: {
     search: (query) => {
       const { where, values } = conditions(query)
-      matches = eventMatcher(query.text ?? '')
       const page = db.prepare(
         `SELECT seq, event, hash FROM audit_event ${where} ORDER BY seq DESC LIMIT ? OFFSET ?`,
       )
@@ -72,7 +90,6 @@ answerCalls<AuditCalls>({
     },
     matching: ({ filter, fromSeq, limit }) => {
       const { where, values } = conditions(filter, fromSeq)
-      matches = eventMatcher(filter.text ?? '')
       // In sequence order, all pages together scan the table once. An index would sort the remaining matches for each page.
       const page = db.prepare(
         `SELECT seq, event, hash FROM audit_event NOT INDEXED ${where} ORDER BY seq LIMIT ?`,
@@ -80,6 +97,7 @@ answerCalls<AuditCalls>({
       return page.all(...values, limit) as AuditRow[]
     },
     rows: ({ fromSeq, limit }) => rows.all(fromSeq, limit) as AuditRow[],
+    names: (ids) => namesOf(db, ids),
     leaves: ({ fromSeq, limit }) => Buffer.concat(tree.leaves(fromSeq, limit)),
     roots: async (ranges) => Buffer.concat(await tree.roots(ranges)),
     verify: async (question) => {

@@ -60,13 +60,26 @@ export class AuditService {
   async search(query: AuditQuery, _caller: Caller): Promise<Page<AuditView>> {
     if (isReversed(query)) throw new HoldfastError('bad-request', reversedRangeText)
     const { rows, total } = await this.reader.ask('search', query)
-    return { rows: rows.map(auditView), total }
+    return { rows: await this.withTargetNames(rows.map(auditView)), total }
   }
 
   async get({ seq }: { seq: number }, _caller: Caller): Promise<AuditView> {
     const [row] = await this.reader.ask('rows', { fromSeq: seq, limit: 1 })
     if (row?.seq !== seq) throw new HoldfastError('not-found', `There is no audit event ${seq}.`)
-    return auditView(row)
+    const view = auditView(row)
+    const [named = view] = await this.withTargetNames([view])
+    return named
+  }
+
+  private async withTargetNames(events: AuditView[]): Promise<AuditView[]> {
+    const names = await this.reader.ask(
+      'names',
+      events.map(({ target }) => target),
+    )
+    return events.map((event) => {
+      const targetName = names.get(event.target)
+      return targetName === undefined ? event : { ...event, targetName }
+    })
   }
 
   async verify(caller: Caller, against?: string): Promise<AuditVerdict> {
@@ -135,10 +148,12 @@ export class AuditService {
   ): Promise<AuditEventPage> {
     if (isReversed(filter)) throw new HoldfastError('bad-request', reversedRangeText)
     const rows = await this.reader.ask('matching', { filter, fromSeq: cursor ?? fromSeq, limit })
+    // The page derives these from the text, and there can be hundreds.
+    const { textActions: _, ...entered } = filter
     if (cursor === null)
       await this.proposer.propose('audit.used', callerActor(caller), {
         action: 'audit.exported',
-        detail: { fromSeq, filter },
+        detail: { fromSeq, filter: entered },
       })
     const last = rows.at(-1)
     return { rows: rows.map(auditView), nextCursor: rows.length === limit && last ? last.seq + 1 : null }

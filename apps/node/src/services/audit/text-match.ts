@@ -1,9 +1,10 @@
-/** The text filter of the audit search. */
+/** The text filters of the audit search. */
+import { recordedTargetName } from '@holdfast/api/contract/audit-target'
 import { redactEvent } from '../../upgrade/audit-urls.ts'
 import { auditView } from './view.ts'
 
 /** Ignores case in every script. Lower case alone would keep ß apart from SS, and ς apart from σ. */
-const fold = (text: string): string =>
+export const fold = (text: string): string =>
   text.toLowerCase().toUpperCase().replaceAll('I\u0307', 'I').normalize('NFC')
 
 /** Tests whether an event contains `text`, either as stored (JSON) or as shown (`name=value`, without escapes). */
@@ -13,6 +14,17 @@ export function eventMatcher(text: string): (event: string) => boolean {
   const needsParsing = /["\\=\p{Cc}]/u.test(text)
   return (event) =>
     fold(redactEvent(event)).includes(wanted) || (needsParsing && fold(shownText(event)).includes(wanted))
+}
+
+/** Tests the target's ID, and the name that the event recorded for it. */
+export function targetMatcher(text: string): (event: string) => boolean {
+  const wanted = fold(text)
+  const mayMatch = eventMatcher(text)
+  return (event) => {
+    if (!mayMatch(event)) return false
+    const view = auditView({ seq: 0, event, hash: new Uint8Array() })
+    return [view.target, recordedTargetName(view)].some((each) => fold(each).includes(wanted))
+  }
 }
 
 function shownText(event: string): string {
