@@ -93,6 +93,7 @@ const programs = [
   },
   { program: 'systemd-socket-activate', package: 'systemd', runners: ['integration'] },
   { program: 'systemd-analyze', package: 'systemd', runners: ['integration'] },
+  { program: 'nginx', package: 'nginx-light', runners: ['integration'] },
   { program: 'haproxy', package: 'haproxy', runners: ['integration', 'packages'] },
   { program: 'systemd-nspawn', package: 'systemd-container', runners: ['packages'] },
   { program: 'podman', package: 'podman', runners: ['packages'] },

@@ -30,7 +30,7 @@ interface AboutFile {
 
 /** A request as `person`; null: the connection was cut. */
 export function ask(
-  node: TestNode,
+  node: Pick<TestNode, 'port' | 'ca'>,
   person: Pick<Person, 'token'>,
   path: string,
   { method = 'GET', headers = {}, body, cutAfter, begun }: FileRequest = {},
@@ -118,7 +118,7 @@ export async function begunDownload(
 
 /** Announces an upload. @param content all of it, or its beginning @returns its path */
 export async function announce(
-  node: TestNode,
+  node: Pick<TestNode, 'port' | 'ca'>,
   person: Person,
   { size, name, type = 'application/octet-stream', preview }: AboutFile & { size: number },
   content?: Uint8Array,
@@ -141,7 +141,7 @@ export async function announce(
 }
 
 export const patch = (
-  node: TestNode,
+  node: Pick<TestNode, 'port' | 'ca'>,
   person: Person,
   path: string,
   { from, ...more }: FileRequest & { from: number },
@@ -158,7 +158,7 @@ export const patch = (
 
 /** Uploads a whole file. @returns its id */
 export async function upload(
-  node: TestNode,
+  node: Pick<TestNode, 'port' | 'ca'>,
   person: Person,
   content: Uint8Array,
   about: AboutFile,

@@ -18,6 +18,7 @@ import type { Onward } from '../proxy/upstream.ts'
 import { decodePath, readBody } from '../request.ts'
 import { answerJson, sayWhen } from '../server/answers.ts'
 import { isForeign } from '../server/other-pages.ts'
+import { crossOriginRefusal } from '../server/proxy-advice.ts'
 import {
   channelsOfInput,
   localPosts,
@@ -191,8 +192,7 @@ function faultOf(
   // The courier must still be able to return the queue.
   const isExempt = dependencies.isRemoved?.() && names.every((name) => name.startsWith('local.'))
   if (closed !== null && !isExempt) return keptOut(closed)
-  if (isForeign(dependencies, request))
-    return new HoldfastError('forbidden', 'Cross-origin requests are not allowed.')
+  if (isForeign(dependencies, request)) return crossOriginRefusal(request)
   if (request.method === 'GET' || request.method === 'HEAD') return null
   const type = (request.headers['content-type'] ?? '').split(';', 1)[0]!.trim().toLowerCase()
   return type === 'application/json'

@@ -3,7 +3,7 @@
  * `X-Forwarded-For`. Listed proxies are believed, and relays of the facility by their proof.
  */
 
-import type { IncomingMessage } from 'node:http'
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { isIP, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { unmapped } from '../../platform/address-scope.ts'
@@ -89,19 +89,50 @@ export class Proxies {
     })
   }
 
-  /** Takes the address that the nearest proxy in front names: each adds the one it was asked by at the end. */
-  heard({ headers, socket }: IncomingMessage): void {
+  /**
+   * Takes the address that the nearest proxy in front names: each adds the one it was asked by at the end. Also restores the Host
+   * header that the client sent.
+   * @returns whether the sender is believed
+   */
+  heard({ headers, socket }: IncomingMessage): boolean {
     const forwarded = String(headers['x-forwarded-for'] ?? '')
-    if (ofThisNode.has(socket)) return void told.set(socket, decodeURIComponent(forwarded))
-    if (!this.#trusts(handedOn.get(below(socket)) ?? socket.remoteAddress)) return
+    if (ofThisNode.has(socket)) {
+      told.set(socket, decodeURIComponent(forwarded))
+      return true
+    }
+    const sender = handedOn.get(below(socket))
+    if (!this.#trusts(sender ?? socket.remoteAddress)) return false
+    const host = forwardedHost(headers)
+    if (host !== null) headers.host = host
     const chain = forwarded.split(',')
     const client = chain.map((each) => unmapped(each.trim())).findLast((each) => !this.#trusts(each))
     if (client !== undefined && isIP(client) !== 0 && !isLoopback(client)) told.set(below(socket), client)
+    // A proxy reuses its connection, so the previous request's client must not remain.
+    else if (sender === undefined) told.delete(below(socket))
+    else told.set(below(socket), sender)
+    return true
   }
 
   #trusts(address: string | undefined): boolean {
     return this.#any && address !== undefined && this.#trusted.has(unmapped(address))
   }
+}
+
+/** From `X-Forwarded-Host` and `X-Forwarded-Port`, whose first values are those of the outermost proxy. Null: they give no valid host. */
+function forwardedHost(headers: IncomingHttpHeaders): string | null {
+  const first = (name: string) =>
+    String(headers[name] ?? '')
+      .split(',', 1)[0]
+      ?.trim() ?? ''
+  const host = first('x-forwarded-host')
+  const port = first('x-forwarded-port')
+  if (!/^[\w.:[\]-]{1,260}$/.test(host)) return null
+  // A Host header that the browser confirms is right, even if the proxy reports its own port behind a port mapping.
+  if (headers.origin === `https://${headers.host}`) return null
+  const hasPort = /:\d+$/.test(host)
+  // Many configurations report the name without its port, which an unchanged Host header still has.
+  if (!hasPort && headers.host?.startsWith(`${host}:`)) return null
+  return URL.parse(`https://${host}${hasPort || port === '' ? '' : `:${port}`}`)?.host ?? null
 }
 
 function handOn(socket: Socket, address: string | null): void {

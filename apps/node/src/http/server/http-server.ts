@@ -37,7 +37,7 @@ import { Downloads, downloadPrefix } from '../transfers/downloads.ts'
 import { FileTransfers, filesPrefix } from '../transfers/file-transfers.ts'
 import { SiteTransfers } from '../transfers/site-transfers.ts'
 import { answer, answerRaw, answerRefusal, methodAllowed } from './answers.ts'
-import { Proxies, tellAddress } from './client-address.ts'
+import { clientAddress, Proxies, tellAddress } from './client-address.ts'
 import { HttpCounters } from './counters.ts'
 import * as endpoints from './endpoints.ts'
 import { hstsSecondsFor, setSecurityHeaders } from './headers.ts'
@@ -45,6 +45,7 @@ import { listen } from './listen.ts'
 import { ManagedListeners } from './managed-listeners.ts'
 import { answerPage, isMemberPage } from './other-pages.ts'
 import { inOrder } from './pipelining.ts'
+import { ProxyAdvice, webSocketRequired } from './proxy-advice.ts'
 import { type ContextsByName, contextsByName, handshakeCallbacks, secureContextOptions } from './tls.ts'
 import { clientPath, Upgrades } from './upgrades.ts'
 import { storeVoucher } from './voucher-cookie.ts'
@@ -66,6 +67,7 @@ export class HttpServer implements AsyncDisposable {
   readonly #counters = new HttpCounters()
   readonly #upgrades: Upgrades
   readonly #proxies: Proxies
+  readonly #proxyAdvice: ProxyAdvice
   readonly #downloads: Downloads
   readonly #transfers: FileTransfers
   readonly #site: SiteTransfers | undefined
@@ -105,6 +107,7 @@ export class HttpServer implements AsyncDisposable {
       relayKeys: dependencies.relayKeys,
       holdSilent: this.#admission.holdSilent,
     })
+    this.#proxyAdvice = new ProxyAdvice(dependencies)
     this.#pagers = dependencies.pagerFeed && new NtfySubscribe(dependencies.pagerFeed, dependencies)
     if (this.#pagers) this.jobs.push(...this.#pagers.jobs)
     this.#downloads = new Downloads(dependencies)
@@ -217,6 +220,9 @@ export class HttpServer implements AsyncDisposable {
     server.on('secureConnection', (socket) => this.#open.secured(socket))
     server.on('drop', (dropped) => this.#connections.countDropped(dropped?.remoteAddress ?? ''))
     server.on('tlsClientError', sayHttps)
+    server.on('tlsClientError', (error, socket) =>
+      this.#proxyAdvice.handshakeFailed(error, clientAddress(socket)),
+    )
     server.on('clientError', (error, socket) => this.#clientFailed(error, socket as Socket))
     const take = (request: IncomingMessage, response: ServerResponse) =>
       inOrder(
@@ -224,7 +230,7 @@ export class HttpServer implements AsyncDisposable {
         this.#boundaryOf(request).guard(() => {
           this.#open.use(request.socket, response)
           if (request.url?.startsWith('/readyz')) handshakes.checkedHealth(request.socket)
-          this.#proxies.heard(request)
+          this.#proxyAdvice.inspect(request, { isTrusted: this.#proxies.heard(request), isUpgrade: false })
           return this.#handle(request, response)
         }),
       )
@@ -234,7 +240,7 @@ export class HttpServer implements AsyncDisposable {
     server.on('upgrade', (request, socket, head) =>
       this.#boundaryOf(request).run(() => {
         this.#open.use(socket)
-        this.#proxies.heard(request)
+        this.#proxyAdvice.inspect(request, { isTrusted: this.#proxies.heard(request), isUpgrade: true })
         return this.#pagers?.serves(pathOf(request))
           ? this.#pagers.upgrade(request, socket, head)
           : this.#upgrades.handle(request, socket, head)
@@ -346,7 +352,7 @@ export class HttpServer implements AsyncDisposable {
     }
     if (path === clientPath) {
       response.setHeader('Upgrade', 'websocket')
-      answer(response, { status: 426, body: 'This endpoint requires a WebSocket.\n' })
+      answer(response, { status: 426, body: webSocketRequired })
       return
     }
     if (path.startsWith(filesPrefix)) return this.#transfers.handle(request, response, path)

@@ -1,4 +1,5 @@
 /** Where the content of a tus upload goes: to the attachments, or to the service of a purpose (contract/uploads.ts). */
+
 import type { IncomingMessage } from 'node:http'
 import type { Readable } from 'node:stream'
 import type { Caller } from '@holdfast/api/contract/calls'
@@ -12,6 +13,7 @@ import type { HttpDependencies } from '../dependencies.ts'
 import { keptOut, notServed } from '../errors.ts'
 import { decodePath, originOf } from '../request.ts'
 import { isForeign } from '../server/other-pages.ts'
+import { crossOriginRefusal } from '../server/proxy-advice.ts'
 
 export const uploadsPath = '/files/uploads'
 export const fileIdPattern = /^f_[0-9a-z]{20}$/
@@ -84,8 +86,7 @@ export function purposeTarget(
   // A restore has no session whose check would cover these two.
   const closed = dependencies.closed()
   if (closed !== null) throw keptOut(closed)
-  if (isForeign(dependencies, request))
-    throw new HoldfastError('forbidden', 'Cross-origin requests are not allowed.')
+  if (isForeign(dependencies, request)) throw crossOriginRefusal(request)
   if (!(purpose in dependencies.services)) throw notServed(purpose)
   const setupCode = decodePath(String(request.headers[setupCodeHeader] ?? ''))
   const receiver = dependencies.services[purpose].receiver({ setupCode, origin: originOf(request) })
