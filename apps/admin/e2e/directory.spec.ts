@@ -99,6 +99,18 @@ test('a directory is set up, linked, synced and removed', async ({ page, context
     await button(page, 'Done').click()
   })
 
+  await test.step('the accounts are reconnected after a rebuild', async () => {
+    await slapd.rebuild()
+    await button(page, 'Sync now').click()
+    await expect(dialog).toContainText('The directory has new IDs for 5 accounts')
+    await dialog.getByRole('button', { name: 'Reconnect accounts…' }).click()
+    await expect(dialog.getByRole('checkbox', { name: /Kari Nordmann/ })).toBeChecked()
+    await expectAccessible(page)
+    await button(page, 'Reconnect 5 accounts').click()
+    await button(page, 'Done').click()
+    await expect(sync).not.toContainText('confirmation')
+  })
+
   await test.step('a sync that would empty a group asks first', async () => {
     await slapd.setGroup('watch', [])
     await button(page, 'Sync now').click()

@@ -11,6 +11,10 @@ export const identityActions: Record<string, ActionWords> = {
     title: t`Account link completed`,
     meaning: t`The first single sign-on with the expected login name tied the account to that user.`,
   },
+  'identity.reconnected': {
+    title: t`Account reconnected`,
+    meaning: t`An owner confirmed that the directory has the same user under a new ID. The account kept its sessions and devices.`,
+  },
   'identity.renamed': {
     title: t`Login name changed`,
     meaning: t`The user was renamed at the identity provider and keeps the same account.`,

@@ -169,7 +169,7 @@ export const alertCodes = [
     cause:
       'The sync would suspend more than 10 % of the directory accounts or empty a group. A hold for groups alone still suspends disabled users; otherwise nothing has changed.',
     action:
-      '[Review and confirm it](../operating/directory-sync.md#confirm-a-held-sync), or correct the directory.',
+      '[Review and confirm it](../operating/directory-sync.md#confirm-a-held-sync), or correct the directory. If the directory was rebuilt, [reconnect the accounts](../operating/directory-sync.md#reconnect-accounts-after-a-rebuild).',
   },
   {
     codes: ['disk'],

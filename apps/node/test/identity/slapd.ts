@@ -46,6 +46,8 @@ export interface Slapd extends TestDirectory {
   modify(ldif: string): Promise<void>
   /** Limits the entries that one search returns to the bind account, even with paging; null lifts the limit. */
   limitResults(count: number | null): Promise<void>
+  /** Loads the initial entries into an empty database, which gives each a new `entryUUID`. */
+  rebuild(): Promise<void>
   stop(): Promise<void>
   /** Starts again after `stop`, with the same data and ports. */
   start(): Promise<void>
@@ -154,9 +156,13 @@ export async function startSlapd(options: SlapdOptions = {}): Promise<Slapd> {
   const settingsFile = join(folder, 'slapd.conf')
   const configure = (totalLimit: number | null) =>
     writeFileSync(settingsFile, settings(folder, hasTls ? tlsSettings(certificate) : '', totalLimit))
-  mkdirSync(join(folder, 'data'))
+  const load = async () => {
+    rmSync(join(folder, 'data'), { recursive: true, force: true })
+    mkdirSync(join(folder, 'data'))
+    await runProgram('/usr/sbin/slapadd', ['-q', '-f', settingsFile], initialEntries(crewNames(crew)))
+  }
   configure(null)
-  await runProgram('/usr/sbin/slapadd', ['-q', '-f', settingsFile], initialEntries(crewNames(crew)))
+  await load()
 
   const [port = 0, tlsPort = 0] = await freePorts(2)
   const socket = `ldapi://${encodeURIComponent(join(folder, 'socket'))}`
@@ -210,6 +216,11 @@ export async function startSlapd(options: SlapdOptions = {}): Promise<Slapd> {
     async limitResults(count) {
       await kill()
       configure(count)
+      await start()
+    },
+    async rebuild() {
+      await kill()
+      await load()
       await start()
     },
     start,

@@ -3,12 +3,13 @@ import { expect, test } from 'vitest'
 import { eventually, ownerName, startNode } from '../harness.ts'
 import { startSlapd } from '../identity/slapd.ts'
 import { connectDirectory, crewNames, directoryUsers } from '../identity/test-directory.ts'
+import { Phone } from '../pager-client.ts'
 import { terminal } from '../terminal.ts'
 
 const none = { create: 0, update: 0, suspend: 0, reactivate: 0, skip: 0 }
 const { kari } = directoryUsers
 
-test('accounts follow the directory, and many suspensions need confirmation', async () => {
+test('accounts follow the directory, many suspensions need confirmation, and a rebuild is repaired in one step', async () => {
   await using slapd = await startSlapd({ crew: 18 })
   await using node = await startNode()
   const { api } = node.owner
@@ -77,6 +78,56 @@ test('accounts follow the directory, and many suspensions need confirmation', as
   expect(await restarted.ldapSync.status.query()).toMatchObject({ accounts: 16, hold: null })
   const { rows } = await restarted.audit.exportEvents.query({ action: 'directory.synced' })
   expect(rows.at(-1)).toMatchObject({ actorName: ownerName, detail: { suspend: 3, isConfirmed: true } })
+
+  // A newcomer gets the login name that Kari had.
+  const newcomer = { name: 'kari', displayName: 'Kari Hansen', password: 'Fjord-2026-hansen' }
+  await slapd.addUser(newcomer)
+  const hansen = await node.login('kari', newcomer.password)
+  expect(hansen.person.name).toBe('kari-2')
+  const berg = await node.signIn('kari.berg', kari.password)
+  const { id: channel } = await restarted.channels.create.mutate({
+    name: 'deck',
+    kind: 'group',
+    members: [berg.id],
+  })
+  await restarted.messages.post.mutate({ channel, text: '@kari.berg please call' })
+  await eventually('the mention', async () =>
+    JSON.stringify(await berg.api.messages.mentions.query({})).includes('please call'),
+  )
+  const pager = await berg.api.pagers.add.mutate({ name: 'Phone' })
+  await restarted.devices.approve.mutate({ id: pager.id })
+
+  // The rebuilt directory has new IDs. It also has the 4 suspended users again, and another person as crew0004.
+  await slapd.rebuild()
+  await slapd.renameUser('kari', 'kari.berg')
+  await slapd.addUser(newcomer)
+  await slapd.setAttribute('crew0004', 'cn', 'Somebody Else')
+  await expect(node.login('kari.berg', kari.password)).rejects.toThrow(/account kari .*directory reconnect/)
+  await expect(node.login('kari', newcomer.password)).rejects.toThrow(/account kari-2 .*directory reconnect/)
+  expect((await run.result('directory', 'sync')).err).toMatch(/new IDs for 21 accounts.*directory reconnect/)
+  const heldAlert = async () =>
+    (await restarted.alerts.list.query()).alerts.find(({ code }) => code === 'directory-sync-held')?.message
+  expect(await heldAlert()).toContain('holdfast directory reconnect')
+  const wrongPair = {
+    personId: berg.id,
+    subject: (await restarted.ldapSync.reconnections.mutate())[0]?.subject ?? '',
+  }
+  expect(await restarted.ldapSync.reconnect.mutate({ accounts: [wrongPair] })).toEqual({
+    reconnected: 0,
+    skipped: 1,
+  })
+
+  const reconnected = await run.result('directory', 'reconnect', '--yes')
+  expect(reconnected).toMatchObject({ code: 0, out: expect.stringContaining('Reconnected 20 accounts.') })
+  expect(reconnected.err).toMatch(/Left out: the account crew0004 .*Somebody Else/)
+  expect(await heldAlert()).toBeUndefined()
+  expect(await restarted.ldapSync.status.query()).toMatchObject({ accounts: 20, hold: null })
+  expect((await node.signIn('kari.berg', kari.password)).id).toBe(berg.id)
+  expect((await node.signIn('kari', newcomer.password)).id).toBe(hansen.person.id)
+  expect(await berg.api.auth.me.query()).toMatchObject({ sessionId: berg.sessionId })
+  expect(await new Phone(node, pager).poll()).not.toEqual([])
+  expect(await run('directory', 'reconnect', 'crew0004', '--yes')).toContain('Reconnected 1 account.')
+  expect(await restarted.ldapSync.status.query()).toMatchObject({ accounts: 21 })
 }, 120_000)
 
 test('a group of 2,000 is synced, and a partial, empty or missing answer suspends nobody', async () => {

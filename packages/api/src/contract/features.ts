@@ -51,6 +51,8 @@ export const features = {
   acceptedAnchors: '0.6.0',
   /** An approved browser has a key for each origin. */
   extraDeviceKeys: '0.6.0',
+  /** An owner can point a directory account at the user's new ID, and a held sync counts such accounts. */
+  directoryReconnect: '0.6.0',
 } as const
 
 export type Feature = keyof typeof features

@@ -1,7 +1,9 @@
 /** The sync of accounts with the LDAP directory. */
 import * as z from 'zod'
 import type { Caller } from './calls.ts'
+import { identityLimits } from './identities.ts'
 import { ldapDraft } from './ldap.ts'
+import { idSchema } from './names.ts'
 import { msg, type NodeText } from './node-text.ts'
 import type { Role } from './policy-rule.ts'
 
@@ -12,6 +14,8 @@ export const ldapSyncLimits = {
   listedChanges: 200,
   /** Emptied groups that an alert names. */
   namedGroups: 10,
+  /** Accounts that one call reconnects. */
+  reconnectAccounts: 250,
   /** Consecutive failures before the alert. */
   alertAfterFailures: 3,
 } as const
@@ -49,6 +53,8 @@ export const ldapSyncHold = z.object({
   accounts: z.number(),
   /** Mapped groups that would lose all their active directory accounts, sorted by name. Absent: none. */
   emptiedGroups: z.array(z.object({ id: z.string(), name: z.string(), members: z.number() })).optional(),
+  /** Accounts whose users the directory has under a new ID. Absent: none. */
+  reconnectable: z.number().optional(),
   /** Identifies the accounts to suspend and the groups to empty. Pass it to `run` as `confirm`. */
   confirmation: z.string(),
 })
@@ -122,10 +128,43 @@ export const ldapSyncRun = z.object({
 })
 export type LdapSyncRun = z.infer<typeof ldapSyncRun>
 
-/** `preview` and `run` throw if the directory's answer is missing, empty or partial. */
+/** An account whose ID the directory no longer has, and the unlinked directory user who has its login name. */
+export interface LdapReconnection {
+  personId: string
+  personName: string
+  personDisplayName: string
+  isSuspended: boolean
+  /** The user's ID, login name and display name in the directory. */
+  subject: string
+  name: string
+  displayName: string
+  /** False: the login name may have passed to another person, so the pair is not selected by default. */
+  isSameDisplayName: boolean
+}
+
+export const ldapReconnect = z.object({
+  /** Pairs from `reconnections` that the owner has reviewed. */
+  accounts: z
+    .array(z.object({ personId: idSchema, subject: z.string().min(1).max(identityLimits.subjectLength) }))
+    .min(1)
+    .max(ldapSyncLimits.reconnectAccounts),
+})
+export type LdapReconnect = z.infer<typeof ldapReconnect>
+
+export interface LdapReconnectResult {
+  reconnected: number
+  /** Pairs that the directory or the accounts no longer match. */
+  skipped: number
+}
+
+/** All but `status` throw if the directory's answer is missing, empty or partial. */
 export interface LdapSyncApi {
   status(): Promise<LdapSyncStatus>
   /** Changes nothing. */
   preview(value: LdapSyncPreviewInput): Promise<LdapSyncPreview>
   run(value: LdapSyncRun, caller: Caller): Promise<LdapSyncReport>
+  /** Changes nothing. Sorted by account name. */
+  reconnections(): Promise<LdapReconnection[]>
+  /** Changes only the accounts' directory IDs. The next sync reactivates those that a sync has suspended. */
+  reconnect(value: LdapReconnect, caller: Caller): Promise<LdapReconnectResult>
 }

@@ -1,4 +1,4 @@
-import { ldapSyncPreview, ldapSyncRun } from '../contract/ldap-sync.ts'
+import { ldapReconnect, ldapSyncPreview, ldapSyncRun } from '../contract/ldap-sync.ts'
 import { procedure, router } from './trpc.ts'
 
 export const ldapSync = router({
@@ -9,4 +9,8 @@ export const ldapSync = router({
   run: procedure
     .input(ldapSyncRun)
     .mutation(({ ctx, input }) => ctx.services.ldapSync.run(input, ctx.caller)),
+  reconnections: procedure.mutation(({ ctx }) => ctx.services.ldapSync.reconnections()),
+  reconnect: procedure
+    .input(ldapReconnect)
+    .mutation(({ ctx, input }) => ctx.services.ldapSync.reconnect(input, ctx.caller)),
 })

@@ -16,7 +16,8 @@ import { formatDateTime, formatNumber } from '../../../lib/format.ts'
 import { RenderedText } from '../../../live/use-node-text.ts'
 import { useAllowed } from '../../../session/use-session.ts'
 import { LinkAllDialog } from '../people/identities/link-all-dialog.tsx'
-import { holdText, ResultDialog, ReviewDialog } from './sync-dialogs.tsx'
+import { ReconnectDialog } from './reconnect-dialog.tsx'
+import { holdText, ResultDialog, ReviewDialog, reconnectText } from './sync-dialogs.tsx'
 import { countsText } from './sync-report.tsx'
 
 const factsOf = ({ accounts, last, nextAt, isRunning }: LdapSyncStatus) => [
@@ -35,7 +36,7 @@ export function SyncCard() {
   const toasts = useToasts()
   const query = useQuery(trpc.ldapSync.status.queryOptions())
   const status = query.data
-  const [dialog, setDialog] = useState<'review' | 'link' | LdapSyncReport | null>(null)
+  const [dialog, setDialog] = useState<'review' | 'link' | 'reconnect' | LdapSyncReport | null>(null)
   const close = () => setDialog(null)
   const show = (report: LdapSyncReport) => {
     if (report.outcome === 'held') return setDialog('review')
@@ -47,6 +48,7 @@ export function SyncCard() {
     mutationFn: () => api.ldapSync.run.mutate({}),
     onSuccess: show,
   })
+  const reconnectable = status?.hold?.reconnectable
   const isRunErrorShown = run.error !== null && run.error.message === status?.failure?.message
   return (
     <TitledCard title={t`Sync`} role="region" aria-label={t`Sync`}>
@@ -58,6 +60,7 @@ export function SyncCard() {
             {isLargeSuspension(status.hold)
               ? t`No sync has been applied since ${{ time: formatDateTime(status.hold.since) }}.`
               : t`Only suspensions have been applied since ${{ time: formatDateTime(status.hold.since) }}.`}
+            {reconnectable !== undefined && <p>{reconnectText(reconnectable)}</p>}
           </Alert>
         )}
         {status?.failure && (
@@ -81,7 +84,7 @@ export function SyncCard() {
               </BusyButton>
             )}
             <Button
-              variant={status?.hold ? 'primary' : 'secondary'}
+              variant={status?.hold && !reconnectable ? 'primary' : 'secondary'}
               onClick={() => {
                 run.reset()
                 setDialog('review')
@@ -90,10 +93,16 @@ export function SyncCard() {
               {t`Review sync…`}
             </Button>
             <Button variant="secondary" onClick={() => setDialog('link')}>{t`Link accounts…`}</Button>
+            <Button variant={reconnectable ? 'primary' : 'secondary'} onClick={() => setDialog('reconnect')}>
+              {t`Reconnect accounts…`}
+            </Button>
           </Flex>
         )}
       </Stack>
-      {dialog === 'review' && <ReviewDialog onApplied={show} onClose={close} />}
+      {dialog === 'review' && (
+        <ReviewDialog onApplied={show} onReconnect={() => setDialog('reconnect')} onClose={close} />
+      )}
+      {dialog === 'reconnect' && <ReconnectDialog onSynced={show} onClose={close} />}
       {dialog === 'link' && <LinkAllDialog providers={['ldap']} onClose={close} />}
       {typeof dialog === 'object' && dialog !== null && <ResultDialog report={dialog} onClose={close} />}
     </TitledCard>

@@ -33,6 +33,13 @@ export function holdText(hold: LdapSyncHold): string {
     .join(' ')
 }
 
+export const reconnectText = (count: number): string =>
+  plural(count, {
+    one: 'The directory has a new ID for # account, as it does after a rebuild. Reconnect it so that its user can sign in again.',
+    other:
+      'The directory has new IDs for # accounts, as it does after a rebuild. Reconnect them so that their users can sign in again.',
+  })
+
 function confirmText(hold: LdapSyncHold | null): string {
   if (hold === null) return t`Sync now`
   if (hold.emptiedGroups !== undefined) return t`Apply these changes`
@@ -103,11 +110,12 @@ export function ResultDialog({ report, onClose }: { report: LdapSyncReport; onCl
 
 interface ReviewDialogProps {
   onApplied: (report: LdapSyncReport) => void
+  onReconnect: () => void
   onClose: () => void
 }
 
 /** Shows the pending changes and applies them. The confirmation covers only the suspensions and groups that are shown. */
-export function ReviewDialog({ onApplied, onClose }: ReviewDialogProps) {
+export function ReviewDialog({ onApplied, onReconnect, onClose }: ReviewDialogProps) {
   const preview = usePreview()
   const run = useMutation({
     mutationFn: (shown: LdapSyncPreview) => api.ldapSync.run.mutate({ confirm: shown.hold?.confirmation }),
@@ -134,6 +142,15 @@ export function ReviewDialog({ onApplied, onClose }: ReviewDialogProps) {
         </Alert>
       )}
       <Loading query={preview} />
+      {hold?.reconnectable !== undefined && (
+        <Alert
+          variant="info"
+          isInline
+          component="p"
+          title={reconnectText(hold.reconnectable)}
+          actionLinks={<Button variant="primary" onClick={onReconnect}>{t`Reconnect accounts…`}</Button>}
+        />
+      )}
       {hold && (
         <p>
           {t`This sync needs your confirmation.`} {holdText(hold)}{' '}

@@ -53,6 +53,7 @@ async function sync(flags: SyncFlags): Promise<void> {
   printPreview(result, isHeldForGroups ? result.counts.suspend : 0)
   if (result.hold === null) return
   if (flags.confirm !== undefined) note('The code does not match the changes that the sync would now make.')
+  if (result.hold.reconnectable) note(reconnectText(result.hold.reconnectable))
   note(`${holdText(result.hold)} Check the list. To apply it, run:`)
   note(`  holdfast directory sync --confirm ${result.hold.confirmation}`)
 }
@@ -118,6 +119,9 @@ const summary = ({ create, update, suspend, reactivate, skip }: LdapSyncCounts):
 
 const holdText = (hold: LdapSyncHold): string => `The sync would ${inEnglish(holdReason(hold))}.`
 
+const reconnectText = (accounts: number): string =>
+  `The directory has new IDs for ${count(accounts, 'account')}, as it does after a rebuild. To keep them, run: holdfast directory reconnect`
+
 async function status(flags: RemoteFlags): Promise<void> {
   await using remote = await openRemote(flags)
   const result = await remote.api.ldapSync.status.query()
@@ -142,6 +146,7 @@ function printStatus({ accounts, isRunning, last, nextAt, hold, failure }: LdapS
     print(
       `Held since ${dateTime(hold.since)}. ${holdText(hold)} To review it, run: holdfast directory sync --dry-run`,
     )
+  if (hold?.reconnectable) print(reconnectText(hold.reconnectable))
   if (failure !== null)
     print(`Failing since ${dateTime(failure.since)} (${count(failure.count, 'attempt')}): ${failure.message}`)
 }

@@ -12,6 +12,7 @@ import {
   withConnectionOptions,
 } from './directory-flags.ts'
 import { mappingCommands, printMappings } from './directory-mappings.ts'
+import { reconnectCommand } from './directory-reconnect.ts'
 import { syncCommands } from './directory-sync.ts'
 
 const example = `
@@ -46,6 +47,7 @@ export function directoryCommand(): Command {
       .action(test),
     ...mappingCommands(),
     ...syncCommands(),
+    reconnectCommand(),
     provenCommand(remoteCommand('remove'))
       .description(
         'Delete the settings and mappings. Directory accounts remain, but cannot sign in with a password.',

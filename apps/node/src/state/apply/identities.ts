@@ -121,6 +121,35 @@ const unlink: Handler<IdentityUnlink> = (applying, p, actor) => {
   })
 }
 
+/**
+ * An owner has confirmed that the same people have new IDs in the directory, so their sessions, devices and second factors stay.
+ * @returns the number of accounts that were reconnected
+ */
+const reconnect: Handler<{ links: (Link & { subject: string })[] }> = (
+  applying,
+  { links },
+  actor,
+): number => {
+  const { directory } = applying
+  if (!isOwner(directory, actor.id)) refuse('forbidden', 'Only an owner can reconnect accounts.')
+  let reconnected = 0
+  for (const { personId, subject, name } of links) {
+    const person = directory.people.get(personId)
+    const before = identityOf(person, 'ldap')?.subject
+    if (!person || !before || directory.personWithSubject('ldap', subject) !== undefined) continue
+    const sql = "UPDATE identity SET subject = ?, name = ? WHERE personId = ? AND provider = 'ldap'"
+    applying.run(sql, subject, name, personId)
+    applying.changed('person', personId)
+    applying.audit(actor, {
+      action: 'identity.reconnected',
+      target: personId,
+      detail: { name: person.name, provider: 'ldap', before, after: subject },
+    })
+    reconnected += 1
+  }
+  return reconnected
+}
+
 /** The provider has confirmed a sign-in. The audit event is the session's `auth.login`. */
 const signedIn: Handler<{ personId: string; provider: IdentityProvider; cachedHash: string | null }> = (
   applying,
@@ -143,6 +172,7 @@ export const identityHandlers = {
   'identity.provision': { apply: provisionAccounts, by: 'node' },
   'identity.link': { apply: link, by: 'person' },
   'identity.unlink': { apply: unlink, by: 'person' },
+  'identity.reconnect': { apply: reconnect, by: 'person' },
   'identity.signedIn': { apply: signedIn, by: 'node' },
   'identity.dropCachedPassword': { apply: dropCachedPassword, by: 'node' },
 } satisfies Handlers

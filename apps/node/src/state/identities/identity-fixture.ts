@@ -23,6 +23,9 @@ export const identityPayloads = {
     keepDevices: fc.boolean(),
   }),
   'identity.unlink': fc.record({ personId, provider, keepDevices: fc.boolean() }),
+  'identity.reconnect': fc.record({
+    links: fc.array(fc.record({ personId, subject, name }), { maxLength: 3 }),
+  }),
   'identity.signedIn': fc.record({ personId, provider, cachedHash: fc.option(line) }),
   'identity.dropCachedPassword': fc.record({ personId }),
 }

@@ -76,6 +76,7 @@ export const actions: Coverage = {
       factors.dropPassword factors.remove terminals.ask terminals.about terminals.confirm terminals.answer local.ownerCode
       oidc.get oidc.set oidc.remove oidc.test oidc.offer oidc.begin oidc.beginLink oidc.finish oidc.login oidc.prove ldap.get
       ldap.set ldap.remove ldap.test ldap.groups ldapSync.status ldapSync.preview ldapSync.run identities.list identities.link
+      ldapSync.reconnections ldapSync.reconnect
       identities.unlink offlineSignIn.sites grants.list grants.create grants.revoke grants.use`),
     'returns accounts, devices or tokens': words(`
       people.list people.names people.get people.add people.update people.setRole people.setPassword people.resetFactors people.confirm

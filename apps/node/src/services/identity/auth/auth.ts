@@ -30,7 +30,7 @@ import { checkPassword } from '../../../trust/password-rules.ts'
 import type { Rank } from '../../../trust/passwords.ts'
 import { addressKey } from '../../../trust/rate-limit.ts'
 import { newRecoveryCodes } from '../../../trust/recovery-codes.ts'
-import { activePerson, directoryPerson } from './active-person.ts'
+import { activePerson, directoryPerson, signInPerson } from './active-person.ts'
 import { isWrong } from './attempts.ts'
 import { lacksProof } from './device-policy.ts'
 import { type LdapMatch, LdapMethod, type LdapMethodOptions } from './methods/ldap.ts'
@@ -289,7 +289,7 @@ export class AuthService implements AuthApi {
     { remote }: Origin,
   ): Promise<{ name: string; loginName: string | null }> {
     const { directory, remoteCore } = this.o
-    const person = directory.personNamed(typed) ?? directoryPerson(directory, typed)
+    const person = signInPerson(directory, typed)
     if (person || remoteCore || !this.ldap.isEnabled || !/[\\@]/.test(typed))
       return { name: person?.name ?? typed, loginName: null }
     const loginName = await this.throttle.lookup(remote, () => this.ldap.loginNameOf(typed))

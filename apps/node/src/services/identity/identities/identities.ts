@@ -130,6 +130,10 @@ export class IdentitiesService implements IdentitiesApi {
         if (person === undefined || person.status === 'erased')
           throw refusal(`There is no person ${each.person}.`)
         const why = seen.has(person) ? `${person.name} is listed twice.` : linkRefusal(person, provider)
+        if (users !== null && identityOf(person, provider) && !seen.has(person))
+          throw refusal(
+            `${why} If the directory was rebuilt, reconnect the account: holdfast directory reconnect`,
+          )
         if (why !== null) throw refusal(why)
         seen.add(person)
         if (users === null && each.subject !== undefined)

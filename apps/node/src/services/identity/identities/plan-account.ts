@@ -12,7 +12,7 @@ import { limits } from '@holdfast/api/contract/limits'
 import { plainName } from '@holdfast/api/contract/name-text'
 import { nameSchema } from '@holdfast/api/contract/names'
 import type { Directory, PersonRecord } from '../../../state/directory.ts'
-import { byPendingLink } from '../../../state/directory-indexes.ts'
+import { byLdapLogin, byPendingLink } from '../../../state/directory-indexes.ts'
 import type { AccountCreate, AccountUpdate } from '../../../state/identities/account-change.ts'
 import { type IdentityRecord, identityOf, loginKey } from '../../../state/identities/identity.ts'
 
@@ -68,13 +68,23 @@ export function planAccount(
   const person = state.personWithSubject(provider, subject) ?? awaitingLink(state, provider, loginName)
   const identity = identityOf(person, provider)
   if (person === undefined || identity === undefined) {
-    const name = accountName(loginName)
-    if (name === null)
+    const derived = accountName(loginName)
+    if (derived === null)
       return {
         kind: 'refusal',
         reason: 'invalid',
         why: `The login name ${loginName} has no letters or digits for an account name.`,
       }
+    const former = provider === 'ldap' ? formerAccount(state, { ...user, name: loginName }) : undefined
+    if (former !== undefined)
+      return {
+        kind: 'refusal',
+        reason: 'name-taken',
+        why: `The account ${former.name} is linked to another directory ID. If it belongs to the same person, as after a rebuild of the directory, an owner can select Reconnect accounts under Settings > Directory, or run holdfast directory reconnect. Otherwise, an owner can add an account with another name and link it.`,
+      }
+    const isKeptByRenamedUser =
+      provider === 'ldap' && identityOf(state.personNamed(derived), 'ldap') !== undefined
+    const name = isKeptByRenamedUser ? numberedName(state, derived) : derived
     if (state.personNamed(name) !== undefined)
       return {
         kind: 'refusal',
@@ -112,6 +122,29 @@ export function planAccount(
       addGroups: ids(true),
       removeGroups: ids(false),
     },
+  }
+}
+
+export const hasDisplayName = (person: PersonRecord, user: Pick<ExternalUser, 'displayName'>): boolean =>
+  loginKey(person.displayName) ===
+  loginKey(printable(user.displayName, limits.displayNameLength) || person.name)
+
+/** The directory account that an unknown user may have had under another ID. A second account would split their history. */
+function formerAccount(state: State, user: ExternalUser): PersonRecord | undefined {
+  const namesake = state.personNamed(accountName(user.name) ?? '')
+  const sameLogin = state.people
+    .where(byLdapLogin, loginKey(user.name))
+    .find((each) => each === namesake || each.status === 'active' || hasDisplayName(each, user))
+  if (sameLogin !== undefined) return sameLogin
+  return namesake && identityOf(namesake, 'ldap') && hasDisplayName(namesake, user) ? namesake : undefined
+}
+
+/** A renamed user's account keeps its name, so the next user with that login name gets `anna-2`. */
+function numberedName(state: State, name: string): string {
+  for (let number = 2; ; number += 1) {
+    const suffix = `-${number}`
+    const numbered = cut(name, limits.nameLength - suffix.length) + suffix
+    if (state.personNamed(numbered) === undefined) return numbered
   }
 }
 

@@ -8,6 +8,9 @@ import { HoldfastError } from '@holdfast/api/contract/errors'
 import type { LdapConfig, LdapDraft } from '@holdfast/api/contract/ldap'
 import {
   isLargeSuspension,
+  type LdapReconnect,
+  type LdapReconnection,
+  type LdapReconnectResult,
   type LdapSyncApi,
   type LdapSyncPreview,
   type LdapSyncPreviewInput,
@@ -15,11 +18,13 @@ import {
   type LdapSyncRun,
   type LdapSyncStatus,
 } from '@holdfast/api/contract/ldap-sync'
+import { msg } from '@holdfast/api/contract/node-text'
 import { nodeTextFor } from '@holdfast/api/contract/node-text-schema'
 import type { Authority } from '../../../data/authority.ts'
 import type { Standing } from '../../../data/standing.ts'
 import { ReportedError } from '../../../platform/jobs/job.ts'
 import { type Actor, callerActor, systemActor } from '../../../state/commands.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import { ldapConfigOf } from '../../../state/identities/ldap-settings.ts'
 import {
   type LdapSyncAttempt,
@@ -30,6 +35,7 @@ import { settingUpdatedAt } from '../../../state/settings/settings.ts'
 import { applyAccountChanges, type ProvisionOptions } from '../identities/provision.ts'
 import { LdapError } from '../ldap/ldap-error.ts'
 import type { LdapSource } from '../ldap/ldap-source.ts'
+import { findReconnections } from './reconnections.ts'
 import { activeSubjects, planSync, type SyncPlan } from './sync-plan.ts'
 import { reportOf } from './sync-report.ts'
 import { isDue, nextSyncAt, type Schedule, updateAlerts } from './sync-schedule.ts'
@@ -74,6 +80,25 @@ export class LdapSync implements LdapSyncApi {
 
   run({ confirm }: LdapSyncRun, caller: Caller): Promise<LdapSyncReport> {
     return this.#runAlone(callerActor(caller), confirm)
+  }
+
+  async reconnections(): Promise<LdapReconnection[]> {
+    const { directory, source } = this.#o
+    if (!coreSupports(directory, 'directoryReconnect'))
+      throw new HoldfastError('conflict', msg`Update every core node before you reconnect accounts.`)
+    const { users } = await source.snapshot({ config: this.#config() })
+    return findReconnections(directory, users)
+  }
+
+  async reconnect({ accounts }: LdapReconnect, caller: Caller): Promise<LdapReconnectResult> {
+    const reviewed = new Map(accounts.map(({ personId, subject }) => [personId, subject]))
+    const links = (await this.reconnections())
+      .filter(({ personId, subject }) => reviewed.get(personId) === subject)
+      .map(({ personId, subject, name }) => ({ personId, subject, name }))
+    const reconnected = (await this.#o.proposer.propose('identity.reconnect', callerActor(caller), {
+      links,
+    })) as number
+    return { reconnected, skipped: reviewed.size - reconnected }
   }
 
   /**

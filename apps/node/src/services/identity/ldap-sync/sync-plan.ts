@@ -3,10 +3,12 @@ import type { LdapConfig, LdapUser } from '@holdfast/api/contract/ldap'
 import type { LdapSyncChange, LdapSyncHold, LdapSyncPreview } from '@holdfast/api/contract/ldap-sync'
 import { limits } from '@holdfast/api/contract/limits'
 import type { Directory, PersonRecord } from '../../../state/directory.ts'
+import { coreSupports } from '../../../state/feature-gates.ts'
 import type { AccountChange, AccountUpdate } from '../../../state/identities/account-change.ts'
 import { identityOf } from '../../../state/identities/identity.ts'
 import { type AccountPlan, printable } from '../identities/plan-account.ts'
 import { type ProvisionOptions, planAccounts } from '../identities/provision.ts'
+import { findReconnections } from './reconnections.ts'
 import { emptiedGroups, holdFor } from './sync-guard.ts'
 
 export interface SyncStep {
@@ -55,6 +57,15 @@ export async function planSync(
   const suspensions = planSuspensions(directory, users, previouslyActive)
   const steps = [...suspensions, ...planned.flatMap((user, index) => stepsFor(directory, user, plans[index]))]
   const changes = steps.flatMap(({ change }) => change ?? [])
+  const hold = holdFor(
+    suspensions.map(({ change }) => change.personId),
+    previouslyActive.size,
+    emptiedGroups(directory, changes),
+  )
+  const reconnectable =
+    hold !== null && coreSupports(directory, 'directoryReconnect')
+      ? findReconnections(directory, users).length
+      : 0
   return {
     directoryUsers: users.length,
     mappings: config.mappings.map(({ external }) => ({
@@ -62,11 +73,7 @@ export async function planSync(
       users: enabled.filter(({ groups }) => groups.includes(external)).length,
     })),
     steps,
-    hold: holdFor(
-      suspensions.map(({ change }) => change.personId),
-      previouslyActive.size,
-      emptiedGroups(directory, changes),
-    ),
+    hold: hold && { ...hold, ...(reconnectable > 0 && { reconnectable }) },
   }
 }
 

@@ -47,7 +47,9 @@ export function updateAlerts(
     alerts.raise(
       'alert',
       ldapSyncAlerts.held,
-      msg`The directory sync is held because it would ${holdReason(hold)}. An owner must review it under Settings > Directory, or with: holdfast directory sync --dry-run`,
+      hold.reconnectable
+        ? msg`The directory sync is held because the directory has new IDs for ${hold.reconnectable} of the accounts, as it does after a rebuild. These people cannot sign in until an owner selects Reconnect accounts under Settings > Directory, or runs: holdfast directory reconnect`
+        : msg`The directory sync is held because it would ${holdReason(hold)}. An owner must review it under Settings > Directory, or with: holdfast directory sync --dry-run`,
     )
   if (failure === null || failure.count < ldapSyncLimits.alertAfterFailures)
     alerts.clear(ldapSyncAlerts.failing)

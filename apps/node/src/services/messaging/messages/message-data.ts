@@ -1,4 +1,5 @@
 /** Completes the `data` of a message or an edit before it is proposed. */
+
 import { isTimeCritical } from '@holdfast/api/client/text-first'
 import { ownText } from '@holdfast/api/contract/forwarding'
 import { limits } from '@holdfast/api/contract/limits'
@@ -14,6 +15,7 @@ import type { MessageData } from '@holdfast/api/contract/message-data'
 import { priorities } from '@holdfast/api/contract/names'
 import { carriesMessageData } from '@holdfast/api/contract/operations'
 import type { Directory } from '../../../state/directory.ts'
+import { byLdapLogin } from '../../../state/directory-indexes.ts'
 import type { Operation } from '../../../state/operations/codec.ts'
 import type { TargetRow } from '../../../state/operations/target.ts'
 
@@ -118,6 +120,11 @@ function resolveMentions(
     }
     // The name of somebody outside the channel is neither an alias nor split into a shorter name.
     if (person !== undefined) return null
+    // A user who was renamed in the directory keeps the account's name.
+    const renamed = directory.people
+      .where(byLdapLogin, name)
+      .find(({ no, status }) => status === 'active' && members?.has(no))
+    if (renamed !== undefined && !channelAliases.includes(name)) return renamed.id
     return channelAliases.includes(name) ? channelMention : undefined
   })
   const targets = new Map(found.flatMap(({ name, target }) => (target === null ? [] : [[name, target]])))
