@@ -19,8 +19,7 @@ export const defaultPolicy = {
   factorGraceDays: 14,
   browserStorage: true,
   pagerText: true,
-  // Scripts that turn off only `pagerText` expect the button to stay.
-  pagerAckWithoutText: true,
+  pagerAckWithoutText: false,
   serviceBudget: 20,
   allowedOrigins: '',
   largestFileMb: limits.fileBytes / 1024 ** 2,

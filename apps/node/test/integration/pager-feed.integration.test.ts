@@ -287,7 +287,7 @@ test('a test rings, a fifth stream replaces the oldest, and the policy leaves th
   await person.api.pagers.test.mutate({ id: pager.id })
   await live!.until(({ title }) => title === 'Test alarm')
 
-  await changeSettings(node, { pagerText: false })
+  await changeSettings(node, { pagerText: false, pagerAckWithoutText: true })
   await post('Secret', { ack })
   await live!.until(({ title }) => title === 'Reminder: Alarm')
   expect(JSON.stringify([live!.events, await phone.poll()])).not.toMatch(/Secret|olga|#channel/i)

@@ -26,6 +26,18 @@ export const breaks: Break[] = [
     changelog: 'For the previous behaviour, set `directRetention` to `false` first.',
     now: Object.fromEntries(steps.map((step) => [`${step}.output.0.directRetention`, true])),
   })),
+  ...(
+    [
+      ['administration', 'require second factors', [0]],
+      ['basics', 'retention of direct conversations', [1, 2]],
+      ['operations', 'settings', [0, 1, 2]],
+    ] as const
+  ).map(([scenario, name, steps]) => ({
+    scenario,
+    case: name,
+    changelog: 'To keep it, set `pagerAckWithoutText` to `true`.',
+    now: Object.fromEntries(steps.map((step) => [`${step}.output.0.pagerAckWithoutText`, false])),
+  })),
   {
     scenario: 'basics',
     case: 'backup',
