@@ -13,6 +13,7 @@ import {
   storedDirectory,
   TestMachine,
 } from '../../../state/machine-fixture.ts'
+import { alertTextLimits } from '../alerts/alert-texts.ts'
 import { lostChangesText, type RecordedChange } from './alert-text.ts'
 import { changesOf } from './changes-of.ts'
 
@@ -183,8 +184,25 @@ test('the last owner keeps the account, and the alert says so and lists the othe
   expect([person(ownerId)?.status, hashOf(ownerId), person(ben)?.role]).toEqual(['active', 'x', 'helpdesk'])
   expect(alert()).toContain('repeat them now: person.password (Olga); person.suspended (Olga).')
   expect(alert()).toContain('applied again: person.suspended (cara).')
-  expect(alert()).toContain('repeat those that you need: person.role (ben); channel.archived')
+  expect(alert()).toContain(
+    'repeat those that you need: person.role (ben); channel.archived (a private channel).',
+  )
   expect(alert()).not.toContain('channel1')
+})
+
+test('a long list is shortened, so that other nodes receive the whole alert', () => {
+  const { kept } = fork()
+  const changes = Array.from(
+    { length: 200 },
+    (_, n): RecordedChange => ({
+      action: n % 2 === 0 ? 'state.change-reapplied' : 'state.change-lost',
+      target: idOf('p', 1 + (n % 5)),
+      detail: { event: '', action: `channel.members-removed-${n % 21}`, at: 0, by: '', node: '', detail: {} },
+    }),
+  )
+  const message = inEnglish(lostChangesText(changes, kept.machine.directory))
+  expect(message).toContain('5 × channel.members-removed-0')
+  expect(message.length).toBeLessThanOrEqual(alertTextLimits.messageChars)
 })
 
 test('events that the log has after all are not reported', async () => {
