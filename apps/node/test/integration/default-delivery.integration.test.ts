@@ -4,8 +4,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { perform } from '../../src/services/alarms/runtime/runtime-fixture.ts'
+import { startCluster } from '../cluster-harness.ts'
 import { cutLink, startEdge } from '../edge-harness.ts'
-import { eventually, type Person, startNode } from '../harness.ts'
+import { eventually, type Person, startNode, type TestNode } from '../harness.ts'
 import { Phone } from '../pager-client.ts'
 import { settled } from '../settled.ts'
 import { Volume } from '../volume.ts'
@@ -58,4 +59,17 @@ test('an outage rings an operator at the site, and the owner at the core', { tag
   await eventually('the all-clear', async () => !(await alarmAbout(atSite, outage)))
   const { entries } = await operator.api.messages.page.query({ channel })
   expect(entries.filter(({ body }) => body.startsWith(outage))).toHaveLength(1)
+})
+
+test("a cluster opens the conversations in advance, and rings for its leader's death", {
+  tags: 'full',
+}, async () => {
+  await using cluster = await startCluster(3)
+  const [leader, survivor] = (await cluster.leaderFirst()) as [TestNode, TestNode]
+  const api = cluster.api(survivor)
+  await eventually('the conversation', async () =>
+    (await api.people.names.query()).some(({ name }) => name === 'holdfast-alerts'),
+  )
+  await leader.kill('SIGKILL')
+  await eventually('the alarm', () => alarmAbout({ api }, 'Alert: node-unreachable').catch(() => undefined))
 })
