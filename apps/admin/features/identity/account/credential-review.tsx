@@ -35,7 +35,6 @@ export function CredentialReview({ credentials, answers, onChange }: CredentialR
         <FormGroup
           key={id}
           role="radiogroup"
-          isInline
           fieldId={id}
           label={[kindTitles[kind], name, formatDateTime(createdAt)].filter(Boolean).join(' · ')}
         >
