@@ -13,6 +13,18 @@ export interface Break {
 const backupName = 'port-of-kaldvik-kaldvik-1-<time>-<hex>.hfbackup'
 
 export const breaks: Break[] = [
+  {
+    scenario: 'basics',
+    case: 'status',
+    changelog: 'A new facility therefore has backup settings and soon a backup.',
+    now: {
+      '0.output.0.backups.settings.recipient': '<key>',
+      '0.output.0.backups.settings.signed': true,
+      '0.output.0.backups.settings.schedule.kind': 'daily',
+      '0.output.0.backups.settings.version': 1,
+      '0.output.0.backups.nextAt': '<now>',
+    },
+  },
   ...(
     [
       ['administration', 'require second factors', [0]],
