@@ -2,11 +2,13 @@ import { alertRuleDefaults } from '@holdfast/api/contract/alerts'
 import { expect, test } from 'vitest'
 import { unrecordedOwners } from '../../upgrade/repairs/owners.ts'
 import { abilitiesOf } from '../abilities.ts'
-import { type Actor, systemActor } from '../commands.ts'
+import { type Actor, commandTypes, systemActor } from '../commands.ts'
 import { firstReadable } from '../conversation.ts'
 import { defaultLevels } from '../default-delivery.ts'
+import type { EdgeRecord } from '../directory.ts'
 import { contentOf, idOf, owner, ownerId, storedDirectory, TestMachine } from '../machine-fixture.ts'
 import { isPaused, isRulePaused, needsOwner, ownerOf, resourcesOf } from '../ownership.ts'
+import { siteAlertRules } from '../site-alert-rules.ts'
 
 const done = { value: null }
 const channel = idOf('c', 1)
@@ -166,6 +168,16 @@ test('a mail rule pauses with the relay', () => {
   site.run('person.suspend', sam)
   const { rules } = site.directory.settings.get('alerts.config')
   expect(rules.map((rule) => isRulePaused(site.directory, rule))).toEqual([true, false])
+})
+
+test('edge nodes are told to drop a paused ringing rule', () => {
+  using site = new Facility()
+  site.directory.edges.set('e_1', { id: 'e_1', name: 'pier' } as EdgeRecord)
+  const atSite = () => siteAlertRules(site.directory, 'e_1', () => true)?.rules.map(({ id }) => id) ?? []
+  expect(atSite()).toEqual(['ring'])
+  const { effects } = site.apply([[commandTypes.control, 'person.suspend', owner, otto]])
+  expect(effects).toContainEqual({ e: 'changed', kind: 'setting', id: 'alerts.config' })
+  expect(atSite()).toEqual([])
 })
 
 test.each([true, false])('the default delivery (on: %s) stands in for a paused rule', (isOn) => {
