@@ -9,7 +9,8 @@ const writers = /^apps\/node\/src\/(state\/apply\/[a-z]+|services\/audit\/securi
  * An event's name, wherever it stands: after `action:`, in a condition, in a table. Names of commands stand before a colon
  * or, like permissions, as an argument.
  */
-const eventName = /(?<!\(|Setting\(\s*applying,\s*|Setting<)'([a-z]+\.[a-z-]+)'(?!:)/g
+const eventName =
+  /(?<!\(|Setting\(\s*applying,\s*|Setting<|changed\('setting', |Handlers\[)'([a-z]+\.[a-z-]+)'(?!:)/g
 
 it('every event of the audit log has its words on the Audit page and its row in the documentation', () => {
   const written = new Set(

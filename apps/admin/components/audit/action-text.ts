@@ -38,6 +38,7 @@ export const actionAreas: { prefix: string; title: string }[] = [
   { prefix: 'cluster.', title: t`Cluster nodes` },
   { prefix: 'edge.', title: t`Edge nodes` },
   { prefix: 'token.', title: t`Program tokens` },
+  { prefix: 'ownership.', title: t`Ownership` },
   { prefix: 'grant.', title: t`Script approvals` },
   { prefix: 'access.', title: t`Access refused` },
 ]
