@@ -76,7 +76,8 @@ export function nextSteps(known: Known): NextStep[] {
     },
     {
       isOpen: channels === 0,
-      action: 'channels.create',
+      // The helpdesk may create a channel in the chat, but may not open this page.
+      action: 'channels.listAll',
       title: t`Create a channel`,
       text: t`Channels are for teams, places or topics. Direct messages work without one.`,
       path: paths.channels(),
