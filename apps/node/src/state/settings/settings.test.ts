@@ -34,6 +34,7 @@ test('edge nodes receive only these settings', () => {
     'domain',
     'policy',
     'ca',
+    'certificate.anchors',
     'alarms.sender',
     'duty.roles',
     'duty.role.',
