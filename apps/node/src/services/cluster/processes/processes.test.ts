@@ -42,12 +42,14 @@ async function start() {
     rmSync(dataDir, { recursive: true })
   })
   await processes.start()
+  const alertsWithoutWorker = alerts.list()
   const onGone = vi.fn()
   const { signal } = new AbortController()
   const link = () => linkToLog({ dataDir, ...shared, services: ['discovery'], signal })
   const socket = await link()
   const clock = { begin() {}, heard() {} } as unknown as FacilityTime
   return {
+    alertsWithoutWorker,
     alerts,
     nodeJobs,
     processes,
@@ -139,4 +141,8 @@ test("the main process shows a worker process's jobs and job alerts while it is 
   socket.close()
   await expect.poll(() => nodeJobs.list()).toEqual([])
   expect(alerts.list().map(({ code }) => code)).toEqual(['services'])
+})
+
+test('regression: leaving discovery out of the services raises no alert', async () => {
+  expect((await start()).alertsWithoutWorker).toEqual([])
 })

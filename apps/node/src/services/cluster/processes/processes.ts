@@ -65,6 +65,8 @@ export class Processes implements Part {
   readonly #o: ProcessesOptions
   readonly #links = new Map<WebSocket, ProcessLink>()
   #server: Server | null = null
+  /** Leaving `discovery` out of `services` switches it off, so it is missing only after a worker process has run it. */
+  #hadDiscovery = false
   /** Until when each service is waited for, by the monotonic clock. */
   readonly #dueAt = new Map<Service, number>()
 
@@ -153,6 +155,7 @@ export class Processes implements Part {
     if (why !== null) return void socket.close(closeCodes.shuttingDown, why)
     const link = new ProcessLink({ ...this.#o, services, socket, onReady: () => this.#look() })
     this.#links.set(socket, link)
+    this.#hadDiscovery ||= services.includes('discovery')
     this.#expect(services, patience.startMs)
     socket.on(
       'message',
@@ -184,7 +187,9 @@ export class Processes implements Part {
   #look(): void {
     const { others, alerts } = this.#o
     if (this.#server?.listening !== true) return
-    const missing = others.filter((service) => this.#socketOf(service) === null)
+    const missing = others.filter(
+      (service) => this.#socketOf(service) === null && (service !== 'discovery' || this.#hadDiscovery),
+    )
     if (missing.length === 0) alerts.clear('services')
     else
       alerts.raise(
