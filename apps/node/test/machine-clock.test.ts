@@ -15,6 +15,8 @@ const readers: Record<string, string> = {
   'roles/init-node.ts': 'the first time of a facility',
   'roles/new-identity.ts': 'a node that does not run yet',
   'roles/restore/prepare.ts': 'the first time on a new machine',
+  'roles/restore/restore.ts': 'dates displaced audit files, on a node that does not run yet',
+  'data/install-restored.ts': 'dates displaced audit files, on a node that does not run yet',
   'roles/member.ts': 'tells the other nodes what it says',
   'roles/relay.ts': 'passes it to the handler of machine requests',
   'roles/shared-services.ts': 'hands it on to budgets, and to the gateway that tells clients of it',

@@ -1,10 +1,12 @@
 /** What gives access to an account, or in its name, without its password. */
 import type { Credential } from '@holdfast/api/contract/auth'
 import { pagerPlatform } from '@holdfast/api/contract/pager-link'
+import { rankRefusal } from '@holdfast/api/contract/permissions/accounts'
 import { allowed } from '@holdfast/api/contract/policy'
 import { wasShownOn } from './apply/session-locations.ts'
 import type { RowReader } from './authors.ts'
 import type { Directory, PersonRecord } from './directory.ts'
+import { needsOwner, ownerOf, resourcesOf } from './ownership.ts'
 
 const factorsSql = 'SELECT id, kind, name, createdAt FROM factor WHERE personId = ? ORDER BY createdAt, id'
 
@@ -25,6 +27,22 @@ const invitationsSql = `SELECT id, 'invitation' AS kind, '' AS name, createdAt F
   UNION ALL SELECT id, 'invitation', name, createdAt FROM edge WHERE createdBy = @name AND expiresAt > @at AND key IS NULL
   ORDER BY createdAt, id`
 
+/** The staff whom the person has appointed since their password was last set. */
+const staffSql = `SELECT p.id, 'staff' AS kind, p.name || ' (' || p.role || ')' AS name, max(e.at) AS createdAt
+  FROM audit_event e JOIN person p ON p.id = e.target
+  WHERE e.action IN ('person.added', 'person.role') AND +e.actor = @id AND p.id <> @id AND p.role <> 'member' AND p.status = 'active'
+  AND e.seq > (SELECT coalesce(max(seq), 0) FROM audit_event WHERE action = 'person.password' AND +target = @id)
+  GROUP BY p.id ORDER BY createdAt, p.id`
+
+/** The person's delivery rules and outgoing connections. A program's way in is its token. */
+const destinationsOf = (directory: Directory, person: PersonRecord): Credential[] =>
+  resourcesOf(directory).flatMap((resource) => {
+    const { id, kind, name, destination } = resource
+    if (kind === 'program' || kind === 'webhook') return []
+    if (ownerOf(directory, id)?.id !== person.id || needsOwner(directory, resource)) return []
+    return { id, kind, name: [id !== kind && name, destination].filter(Boolean).join(': ') }
+  })
+
 /**
  * Leaves out the devices of the session that asks, and the tokens that can only post: those reveal nothing, and may carry alarms.
  * @param at the time by which expired ones are left out
@@ -38,11 +56,17 @@ export function credentialsOf(
   const devices = rows
     .all<Credential>(devicesSql, pagerPlatform, person.id)
     .filter(({ id }) => session === undefined || (session.deviceId !== id && !wasShownOn(session, id)))
+  const maySuspend = ({ id }: Credential): boolean => {
+    const account = directory.people.get(id)
+    return allowed('people.suspend', person.role) && account !== undefined && !rankRefusal(person, account)
+  }
   return [
     ...rows.all<Credential>(factorsSql, person.id),
     ...devices,
     ...(allowed('tokens.revoke', person.role) ? rows.all<Credential>(tokensSql, person.id, at) : []),
     ...rows.all<Credential>(invitationsSql, { name: person.name, at }),
     ...rows.all<Credential>(grantsSql, person.id, at),
+    ...destinationsOf(directory, person),
+    ...rows.all<Credential>(staffSql, { id: person.id }).filter(maySuspend),
   ]
 }

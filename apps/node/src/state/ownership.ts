@@ -33,7 +33,7 @@ export const ownerOf = ({ settings, people }: Accounts, resourceId: string): Per
 /** False if its owner is unknown. */
 export function needsOwner(directory: Accounts, { id, kind }: Pick<Resource, 'id' | 'kind'>): boolean {
   const owner = ownerOf(directory, id)
-  return owner !== undefined && !mayOwn(owner, kind)
+  return owner !== undefined && (!mayOwn(owner, kind) || directory.settings.get('disowned').includes(id))
 }
 
 export const isPaused = (directory: Accounts, resource: Identified): boolean =>

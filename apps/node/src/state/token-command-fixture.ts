@@ -86,6 +86,7 @@ export const tokenPayloads = {
     user: fc.constantFrom(null, { view: { name: 'ups', auth: 'sha', priv: null }, sealed: 'sealed' }),
   }),
   'ownership.takeOver': fc.record({
+    keepTokens: fc.boolean(),
     ids: fc.array(fc.oneof(program, fc.constantFrom('mail-relay', 'audit-forwarding')), { maxLength: 2 }),
   }),
   'token.revoke': fc.record({ program, token: id }, { requiredKeys: ['program'] }),

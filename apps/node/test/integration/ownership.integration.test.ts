@@ -61,7 +61,7 @@ test('the programs of an erased officer stop reading everywhere, and keep postin
 
   const owned = await api.ownership.list.query({ owner: officer.id })
   expect(owned).toHaveLength(4)
-  await run('ownership', 'take-over', ...owned.map(({ name }) => name))
+  await run('ownership', 'take-over', '--keep-tokens', ...owned.map(({ name }) => name))
   await eventually('the backlog is forwarded', async () => forwarded().includes('Dismissal'))
   // The bot's connections were opened without the right to read.
   await Promise.all(clients.map(({ closed }) => closed))

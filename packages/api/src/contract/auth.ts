@@ -6,6 +6,7 @@ import { factorProof, type PasskeyLogin } from './factors.ts'
 import type { IdentityProvider } from './identities.ts'
 import { limits } from './limits.ts'
 import { passwordSchema } from './names.ts'
+import type { ResourceKind } from './ownership.ts'
 import type { Role } from './policy.ts'
 import { type AccountLanguages, languageCodes } from './preferences.ts'
 
@@ -49,10 +50,20 @@ export type ChangePasswordInput = z.infer<typeof changePasswordInput>
 /** Something that gives access without the password, and that anyone who knew the password could have added. */
 export interface Credential {
   id: string
-  kind: 'passkey' | 'code' | 'pager' | 'device' | 'token' | 'grant' | 'invitation'
+  /** Revoking `staff` suspends that account, and revoking a rule or an outgoing connection pauses it. */
+  kind:
+    | 'passkey'
+    | 'code'
+    | 'pager'
+    | 'device'
+    | 'token'
+    | 'grant'
+    | 'invitation'
+    | 'staff'
+    | Exclude<ResourceKind, 'program' | 'webhook'>
   /** Of a token, its program's name; of a grant, its action. An invitation of a cluster node has none. */
   name: string
-  createdAt: number
+  createdAt?: number
 }
 
 /** `password` as `current` above. */

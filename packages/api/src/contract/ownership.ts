@@ -27,7 +27,7 @@ export interface OwnerView {
   id: string
   name: string
   displayName: string
-  /** The person is suspended or erased, or their role may not set up the resource. It needs a new owner. */
+  /** The person is suspended or erased, their role may not set up the resource, or they have disowned it. It needs a new owner. */
   hasLapsed?: true
 }
 
@@ -37,6 +37,10 @@ export interface Owned {
   /** It sends no data until it is taken over. A paused program can still post. */
   isPaused?: true
 }
+
+/** Ending such a pause lets its tokens read again, and the previous owner has seen them. */
+export const hasExposedTokens = ({ kind, isPaused }: { kind: ResourceKind; isPaused?: boolean }): boolean =>
+  isPaused === true && (kind === 'program' || kind === 'webhook')
 
 export interface ResourceView extends Owned {
   /** The ID of a program or rule. A facility has 1 resource of each other kind, and the kind is its ID. */
@@ -58,6 +62,8 @@ export type OwnershipQuery = z.output<typeof ownershipQuery>
 
 export const takeOverInput = z.object({
   ids: z.array(z.string().min(1).max(64)).min(1).max(limits.listRows),
+  /** The caller vouches that the previous owners have no copy of the paused programs' tokens. */
+  keepTokens: z.boolean().optional(),
 })
 export type TakeOverInput = z.output<typeof takeOverInput>
 

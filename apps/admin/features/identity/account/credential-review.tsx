@@ -5,12 +5,15 @@ import { t } from '@lingui/core/macro'
 import { Alert, FormGroup, Radio } from '@patternfly/react-core'
 import { formatDateTime } from '../../../lib/format.ts'
 import { factorTitles } from '../factors/factor-titles.ts'
+import { kindTitles as resourceTitles } from '../ownership/owner.tsx'
 
 /** By a credential's ID: whether it is kept. */
 export type Answers = Readonly<Record<string, boolean>>
 
 const kindTitles: Record<Credential['kind'], string> = {
   ...factorTitles,
+  ...resourceTitles,
+  staff: t`Staff account`,
   pager: t`Pager`,
   device: t`Device`,
   token: t`Token`,
@@ -36,7 +39,7 @@ export function CredentialReview({ credentials, answers, onChange }: CredentialR
           key={id}
           role="radiogroup"
           fieldId={id}
-          label={[kindTitles[kind], name, formatDateTime(createdAt)].filter(Boolean).join(' · ')}
+          label={[kindTitles[kind], name, createdAt && formatDateTime(createdAt)].filter(Boolean).join(' · ')}
         >
           {[true, false].map((isKept) => (
             <Radio

@@ -1,9 +1,9 @@
 'use client'
 
 import { limits } from '@holdfast/api/contract/limits'
-import type { ResourceView } from '@holdfast/api/contract/ownership'
+import { hasExposedTokens, type ResourceView } from '@holdfast/api/contract/ownership'
 import { plural, t } from '@lingui/core/macro'
-import { Button, Content } from '@patternfly/react-core'
+import { Button, Checkbox, Content } from '@patternfly/react-core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { BulkAction } from '../../../components/bulk/bulk.ts'
@@ -17,12 +17,12 @@ import { kindTitles, Owner, ownedBy, resourceTitle } from './owner.tsx'
 
 const refresh = () => queryClient.invalidateQueries(trpc.ownership.list.pathFilter())
 
-const takeOver = (rows: readonly ResourceView[]) =>
-  api.ownership.takeOver.mutate({ ids: rows.map(({ id }) => id) })
+const takeOver = (rows: readonly ResourceView[], keepTokens = false) =>
+  api.ownership.takeOver.mutate({ ids: rows.map(({ id }) => id), keepTokens })
 
 const consequences = (
   <Content component="p">
-    {t`What is paused sends data again, including what was queued meanwhile, so check its destination first. If the previous owner may have kept a program’s token, create a new token instead, with no overlap.`}
+    {t`What is paused sends data again, including what was queued meanwhile, so check its destination first.`}
   </Content>
 )
 
@@ -31,9 +31,12 @@ const takeOverAll: BulkAction<ResourceView> = {
   title: t`Take over`,
   question: (count) => plural(count, { one: 'Take over # item?', other: 'Take over # items?' }),
   body: consequences,
-  skip: ({ mayTakeOver }) => (mayTakeOver ? null : t`You already own it, or may not set it up.`),
+  skip: (row) => {
+    if (!row.mayTakeOver) return t`You already own it, or may not set it up.`
+    return hasExposedTokens(row) ? t`The previous owner may still have its token.` : null
+  },
   run: (row) => takeOver([row]),
-  batch: { size: limits.listRows, run: takeOver },
+  batch: { size: limits.listRows, run: (rows) => takeOver(rows) },
 }
 
 /** The page on which a resource is changed or removed. Null: the caller's role may not see it. */
@@ -99,19 +102,38 @@ export function OwnershipTab() {
           onDone: refresh,
         }}
       />
-      {chosen && (
-        <ConfirmDialog
-          title={t`Take over ${{ name: resourceTitle(chosen) }}?`}
-          confirm={t`Take over`}
-          run={() => takeOver([chosen]).then(refresh)}
-          onClose={() => setChosen(null)}
-        >
-          {chosen.destination !== null && (
-            <Content component="p">{t`It sends data to ${{ destination: chosen.destination }}.`}</Content>
-          )}
-          {consequences}
-        </ConfirmDialog>
-      )}
+      {chosen && <TakeOverDialog resource={chosen} onClose={() => setChosen(null)} />}
     </>
+  )
+}
+
+function TakeOverDialog({ resource, onClose }: { resource: ResourceView; onClose: () => void }) {
+  const [keepTokens, setKeepTokens] = useState(false)
+  return (
+    <ConfirmDialog
+      title={t`Take over ${{ name: resourceTitle(resource) }}?`}
+      confirm={t`Take over`}
+      run={() => takeOver([resource], keepTokens).then(refresh)}
+      onClose={onClose}
+    >
+      {resource.destination !== null && (
+        <Content component="p">{t`It sends data to ${{ destination: resource.destination }}.`}</Content>
+      )}
+      {consequences}
+      {hasExposedTokens(resource) && (
+        <>
+          <Content component="p">
+            {t`The previous owner may still have its token.`}{' '}
+            <Link href={paths.equipment(resource.id, 'settings')}>{t`Create a new token instead`}</Link>
+          </Content>
+          <Checkbox
+            id="keep-tokens"
+            label={t`The previous owner has no copy of the token`}
+            isChecked={keepTokens}
+            onChange={(_event, isOn) => setKeepTokens(isOn)}
+          />
+        </>
+      )}
+    </ConfirmDialog>
   )
 }

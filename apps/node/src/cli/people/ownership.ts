@@ -1,5 +1,5 @@
 /** `holdfast ownership`, and the notes of the commands that end an owner's rights. */
-import type { Owned, ResourceView } from '@holdfast/api/contract/ownership'
+import { hasExposedTokens, type Owned, type ResourceView } from '@holdfast/api/contract/ownership'
 import { Command } from 'commander'
 import { CommandError, UsageError } from '../errors.ts'
 import { type Column, indented, note, print, printJson, printRows, table } from '../output.ts'
@@ -21,6 +21,7 @@ export const ownershipCommand = (): Command =>
       provenCommand(remoteCommand('take-over'))
         .description('Become the owner. What was paused sends data again, so check its destination first.')
         .argument('<names...>', 'names or ids, as shown by holdfast ownership list')
+        .option('--keep-tokens', "confirm that the previous owner has no copy of a paused program's token")
         .action(takeOver),
     )
 
@@ -61,16 +62,21 @@ function find(all: readonly ResourceView[], reference: string): ResourceView {
   return found
 }
 
-async function takeOver(references: string[], flags: RemoteFlags): Promise<void> {
+async function takeOver(references: string[], flags: RemoteFlags & { keepTokens?: boolean }): Promise<void> {
   await using remote = await openRemote(flags)
   const all = await remote.api.ownership.list.query({})
   const chosen = [...new Set(references.map((reference) => find(all, reference)))]
   const ids = chosen.map(({ id }) => id)
-  await remote.api.ownership.takeOver.mutate({ ids })
+  const exposed = flags.keepTokens ? undefined : chosen.find(hasExposedTokens)
+  if (exposed !== undefined)
+    throw new CommandError(
+      `The previous owner of ${exposed.name} may still have its token. Replace it, which also makes you the owner: holdfast token rotate ${exposed.name} --overlap 0h\nIf they have no copy, add --keep-tokens.`,
+    )
+  await remote.api.ownership.takeOver.mutate({ ids, keepTokens: flags.keepTokens })
   for (const { id, kind, name, isPaused } of chosen) {
     if (flags.json) printJson({ id, kind, name })
     else print(isPaused ? `You now own ${name}, which is no longer paused.` : `You now own ${name}.`)
-    if (kind === 'program')
+    if (kind === 'program' && !isPaused)
       note(
         `If the previous owner may have kept its token, replace it: holdfast token rotate ${name} --overlap 0h`,
       )

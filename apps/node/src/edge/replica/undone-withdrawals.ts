@@ -1,6 +1,6 @@
 /**
  * Finds the withdrawals of access that a restored or rolled-back core is about to undo in this replica. The edge node only reports them:
- * if the core applied them on its word, whoever steals an edge node could suspend everybody.
+ * if the core applied them on its word, an attacker who steals an edge node could suspend everybody.
  */
 import { joinTexts, msg, type NodeText, personValue } from '@holdfast/api/contract/node-text'
 import type { StateFrame, WireRecord } from '../link/protocol.ts'

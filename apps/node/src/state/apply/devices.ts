@@ -18,7 +18,7 @@ import { demandSession, noteShown, revokeDevice } from './session-locations.ts'
 
 /** Devices that one person may have enrolled and not revoked. */
 const maxDevicesPerPerson = 50
-/** A browser has a key for each origin. The oldest gives way, and its page adds it again when it is next opened. */
+/** A browser has a key for each origin. The oldest is dropped, and its page adds it again when it is next opened. */
 const maxExtraKeys = 16
 
 export interface IssuedCertificate {

@@ -4,6 +4,7 @@ import { unrecordedOwners } from '../../upgrade/repairs/owners.ts'
 import { abilitiesOf } from '../abilities.ts'
 import { type Actor, commandTypes, systemActor } from '../commands.ts'
 import { firstReadable } from '../conversation.ts'
+import { credentialsOf } from '../credentials.ts'
 import { defaultLevels } from '../default-delivery.ts'
 import type { EdgeRecord } from '../directory.ts'
 import { contentOf, idOf, owner, ownerId, storedDirectory, TestMachine } from '../machine-fixture.ts'
@@ -102,6 +103,59 @@ class Facility extends TestMachine {
   }
 }
 
+test('regression: a password change pauses the rules and connections, and suspends the new staff, that it does not keep', () => {
+  using site = new Facility()
+  const [accomplice, colleague] = [actor(12, 'mallory'), actor(13, 'hanna')]
+  for (const { id, name } of [accomplice, colleague])
+    site.run(
+      'person.add',
+      { id, name, displayName: name, role: 'security', kind: 'person', passwordHash: 'x' },
+      sam,
+    )
+  site.saveRule('stolen', { target: { kind: 'mail', to: ['thief@home'] } }, sam)
+  const listed = () => {
+    const rows = { all: <T>(sql: string, ...args: unknown[]) => site.db.prepare(sql).all(...args) as T[] }
+    const state = { rows, directory: site.directory, at: 0 }
+    return credentialsOf(state, site.directory.people.get(sam.id)!, '').map(({ name }) => name)
+  }
+  expect(listed()).toEqual([
+    'hook',
+    'bot',
+    'stolen: thief@home',
+    'logs:6514',
+    'mallory (security)',
+    'hanna (security)',
+  ])
+  const keep = [`t${hook}`, `t${bot}`, 'audit-forwarding', colleague.id]
+  const session = { id: idOf('s', 7), personId: sam.id, deviceId: null, userAgent: '', remote: '' }
+  site.run('session.create', { ...session, tokenHash: 'own', expiresAt: 1e12 }, sam)
+  site.run('person.changePassword', { passwordHash: 'new', session: session.id, keep }, sam)
+  expect(site.lapsed()).toEqual(['stolen!'])
+  expect([accomplice, colleague].map(({ id }) => site.directory.people.get(id)?.status)).toEqual([
+    'suspended',
+    'active',
+  ])
+  expect(listed()).toEqual(['hook', 'bot', 'logs:6514'])
+  site.run('ownership.takeOver', { ids: ['stolen'] }, sam)
+  expect(site.lapsed()).toEqual([])
+})
+
+test("regression: a new owner does not unknowingly let the previous owner's token read again", () => {
+  using site = new Facility()
+  site.run('person.suspend', sam)
+  const rotation = { program: hook, token: { id: 'new', hash: 'new', lifeMs: null } }
+  const conflict = { refused: expect.arrayContaining(['conflict']) }
+  for (const id of [hook, bot])
+    expect(site.control('ownership.takeOver', { ids: [id] })).toMatchObject(conflict)
+  expect(site.control('token.rotate', { ...rotation, overlapMs: 60_000 })).toMatchObject(conflict)
+  site.run('token.rotate', { ...rotation, overlapMs: 0 })
+  site.run('ownership.takeOver', { ids: [ups] })
+  expect([site.lapsed(), site.directory.sessions.has(`t${hook}`)]).toEqual([
+    ['bot!', 'audit-forwarding!'],
+    false,
+  ])
+})
+
 const ofSam = ['hook!', 'bot!', 'ups', 'audit-forwarding!']
 
 test.each<[string, (site: Facility) => void]>([
@@ -118,7 +172,7 @@ test.each<[string, (site: Facility) => void]>([
   const abilities = [hook, bot, ups].map((id) => abilitiesOf(site.directory.people.get(id)!))
   expect(abilities).toEqual([[], ['post'], ['post']])
 
-  site.run('ownership.takeOver', { ids: [hook, ups, 'audit-forwarding'] })
+  site.run('ownership.takeOver', { ids: [hook, ups, 'audit-forwarding'], keepTokens: true })
   expect([site.lapsed(), site.reads(hook), site.reads(bot)]).toEqual([['bot!'], true, false])
   site.run('token.revoke', { program: bot })
   expect(site.lapsed()).toEqual([])
@@ -137,7 +191,8 @@ test('a role that may still set it up pauses nothing, and resuming the owner end
 test('only someone who could set it up takes it over, and a refusal changes nothing', () => {
   using site = new Facility()
   site.run('person.suspend', sam)
-  const refusal = (ids: string[], by: Actor) => site.control('ownership.takeOver', { ids }, by)
+  const refusal = (ids: string[], by: Actor) =>
+    site.control('ownership.takeOver', { ids, keepTokens: true }, by)
   expect(refusal([hook], otto)).toEqual({ refused: ['forbidden', 'Your role may not take over hook.'] })
   expect(refusal([hook], sam)).toHaveProperty('refused')
   expect(refusal([hook, 'none'], owner)).toEqual({ refused: ['not-found', expect.any(String)] })

@@ -1,5 +1,6 @@
 /** Records who owns each resource, and passes a change of an owner's rights on to what they own. */
 import { msg } from '@holdfast/api/contract/node-text'
+import { hasExposedTokens } from '@holdfast/api/contract/ownership'
 import { demand } from '@holdfast/api/contract/permissions/refusal'
 import { type Applying, type Handler, type Handlers, refuse } from '../applying.ts'
 import type { Actor } from '../commands.ts'
@@ -9,6 +10,7 @@ import { coreSupports } from '../feature-gates.ts'
 import {
   isPaused,
   isRulePaused,
+  needsOwner,
   ownerOf,
   programResource,
   resourcesOf,
@@ -20,10 +22,23 @@ export function setOwner(applying: Applying, resourceId: string, { id }: Pick<Ac
   const { directory } = applying
   if (coreSupports(directory, 'ownership') && directory.settings.get(`owner.${resourceId}`) !== id)
     storeSetting(applying, `owner.${resourceId}`, id)
+  setDisowned(applying, resourceId, false)
 }
 
-export const dropOwner = (applying: Applying, resourceId: string): void =>
+export function dropOwner(applying: Applying, resourceId: string): void {
   deleteSetting(applying, `owner.${resourceId}`)
+  setDisowned(applying, resourceId, false)
+}
+
+export function setDisowned(applying: Applying, resourceId: string, isDisowned: boolean): void {
+  const ids = applying.directory.settings.get('disowned')
+  if (ids.includes(resourceId) !== isDisowned)
+    storeSetting(
+      applying,
+      'disowned',
+      isDisowned ? [...ids, resourceId] : ids.filter((id) => id !== resourceId),
+    )
+}
 
 const rightsOf = (person: PersonRecord | undefined): string => `${person?.role} ${person?.status}`
 
@@ -47,7 +62,7 @@ export class OwnershipGuard {
   beforeChange(kind: RecordKind, id: string): void {
     const person = kind === 'person' ? this.#applying.directory.people.get(id) : undefined
     if (person !== undefined && !this.#rights.has(id)) this.#rights.set(id, rightsOf(person))
-    else if (kind === 'setting' && id.startsWith('owner.')) this.#hasNewOwner = true
+    else if (kind === 'setting' && (id.startsWith('owner.') || id === 'disowned')) this.#hasNewOwner = true
     else return
     this.#pausedRules ??= this.#pausedRuleIds()
   }
@@ -88,15 +103,20 @@ function updatePausedPrograms(applying: Applying): void {
   }
 }
 
-const takeOver: Handler<{ ids: string[] }> = (applying, { ids }, actor) => {
+const takeOver: Handler<{ ids: string[]; keepTokens?: boolean }> = (applying, { ids, keepTokens }, actor) => {
   const { directory } = applying
   const person = directory.people.get(actor.id) ?? refuse('not-found', msg`There is no such person.`)
   const resources = new Map(resourcesOf(directory).map((resource) => [resource.id, resource]))
   for (const id of new Set(ids)) {
     const resource = resources.get(id) ?? refuse('not-found', msg`There is nothing to take over: ${id}.`)
     demand(takeOverRefusal(directory, person, resource))
+    if (!keepTokens && hasExposedTokens({ ...resource, isPaused: isPaused(directory, resource) }))
+      refuse(
+        'conflict',
+        msg`The previous owner of ${resource.name} may still have its token. Create a new token, which also makes you the owner, or confirm that they have no copy.`,
+      )
     const previous = ownerOf(directory, id)?.id ?? null
-    if (previous === person.id) continue
+    if (previous === person.id && !needsOwner(directory, resource)) continue
     setOwner(applying, id, person)
     const { kind, name } = resource
     applying.audit(actor, { action: 'ownership.taken-over', target: id, detail: { kind, name, previous } })

@@ -48,7 +48,7 @@ const recover = (machine: TestMachine) =>
   })
 const noticesOf = ({ db }: TestMachine) =>
   db.prepare('SELECT kind FROM notice WHERE personId = ?').pluck().all(ownerId)
-const all = ['passkey', 'pager', 'pager', 'token', 'invitation', 'grant']
+const all = ['passkey', 'pager', 'pager', 'token', 'invitation', 'grant', 'staff', 'staff']
 
 test('regression: a password change ends the recovery codes, and every credential that is not kept', () => {
   using machine = robbed()
@@ -65,7 +65,8 @@ test('regression: a password change ends the recovery codes, and every credentia
 test('a change that names nothing to keep ends only the recovery codes', () => {
   using machine = robbed()
   expect(change(machine, null)).toEqual(done)
-  expect(kindsOf(machine)).toEqual(all)
+  // The staff were appointed with an earlier password now.
+  expect(kindsOf(machine)).toEqual(all.filter((kind) => kind !== 'staff'))
   expect(recover(machine)).toHaveProperty('refused')
 })
 
@@ -73,7 +74,7 @@ test('a first password ends nothing, because no previous one could be stolen', (
   using machine = robbed()
   expect(machine.control('factor.dropPassword', { keepSession: session })).toEqual(done)
   expect(change(machine, [])).toEqual(done)
-  expect(kindsOf(machine)).toEqual(all)
+  expect(kindsOf(machine)).toEqual(all.filter((kind) => kind !== 'staff'))
   expect(recover(machine)).toEqual(done)
 })
 

@@ -10,6 +10,7 @@ import { tell } from '../notices.ts'
 import { forgetEdge } from './edges.ts'
 import { removeFactor } from './factor-removal.ts'
 import { grantHandlers } from './grants.ts'
+import { setDisowned } from './ownership.ts'
 import { personHandlers, personOf } from './people.ts'
 import { revokeDevice } from './session-locations.ts'
 import { tokenHandlers } from './tokens.ts'
@@ -20,6 +21,8 @@ const revokeOwnDevice: Revoke = (applying, { id }, actor) => {
   const device = applying.directory.devices.get(id)
   if (device) revokeDevice(applying, device, { actor, reason: 'not kept in a password change' })
 }
+
+const pause: Revoke = (applying, { id }) => setDisowned(applying, id, true)
 
 const revokers: Record<Credential['kind'], Revoke> = {
   passkey: removeFactor,
@@ -35,6 +38,11 @@ const revokers: Record<Credential['kind'], Revoke> = {
     if (applying.directory.edges.has(id)) forgetEdge(applying, id)
     else applying.run('DELETE FROM invitation WHERE id = ?', id)
   },
+  'delivery-rule': pause,
+  'mail-relay': pause,
+  'audit-forwarding': pause,
+  'backup-target': pause,
+  staff: (applying, { id }, actor) => personHandlers['person.suspend'].apply(applying, { id }, actor),
 }
 
 /** `keep` lists what stays, not what ends, so that a credential which is added while the person chooses ends too. */
@@ -46,13 +54,16 @@ const change: Handler<{ passwordHash: string; session: string; keep: string[] | 
   const person = personOf(applying, actor.id)
   const { id, name } = person
   const hadPassword = applying.get('SELECT 1 FROM person WHERE id = ? AND passwordHash NOT NULL', id)
+  const state = { rows: applying, directory: applying.directory, at: applying.at }
+  const ended =
+    keep === null || hadPassword === undefined
+      ? []
+      : credentialsOf(state, person, session).filter((c) => !keep.includes(c.id))
+  for (const credential of ended) revokers[credential.kind](applying, credential, actor)
   const password = { id, passwordHash, mustChange: false, keepSession: session }
   personHandlers['person.setPassword'].apply(applying, password, actor)
   if (hadPassword === undefined) return
 
-  const state = { rows: applying, directory: applying.directory, at: applying.at }
-  const ended = keep === null ? [] : credentialsOf(state, person, session).filter((c) => !keep.includes(c.id))
-  for (const credential of ended) revokers[credential.kind](applying, credential, actor)
   const sql = 'DELETE FROM recovery_code WHERE personId = ? AND usedAt IS NULL'
   const recoveryCodes = applying.run(sql, id).changes
   if (recoveryCodes > 0) {

@@ -3,6 +3,7 @@
  * account, where it can do it is where the account is a member, and each token is one more key to the same.
  */
 
+import { msg } from '@holdfast/api/contract/node-text'
 import {
   addressesRefusal,
   rulesRefusal,
@@ -147,6 +148,11 @@ function deliverFromNow(applying: Applying, channelId: string, personId: string)
 const rotate: Handler<{ program: string; token: NewToken; overlapMs: number }> = (applying, p, actor) => {
   demandProgramManager(applying, actor)
   const program = programOf(applying, p.program)
+  if (program.isPaused && p.overlapMs > 0)
+    refuse(
+      'conflict',
+      msg`The previous owner of ${program.name} could read with its token during an overlap. Let the previous tokens expire immediately.`,
+    )
   closeHistory(applying, program, actor)
   const until = applying.at + Math.max(0, p.overlapMs)
   for (const { id, expiresAt } of tokensOf(applying, program)) {

@@ -35,6 +35,7 @@ test('edge nodes receive only these settings', () => {
     'policy',
     'ca',
     'certificate.anchors',
+    'programs.paused',
     'alarms.sender',
     'duty.roles',
     'duty.role.',

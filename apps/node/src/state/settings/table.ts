@@ -97,6 +97,8 @@ export const settingsByKey = {
   'import.matches': map(text),
   /** The IDs of the programs that may not read because of their owner. `OwnershipGuard` keeps it current. */
   'programs.paused': setting(ids, [], 'all'),
+  /** The IDs of the resources that their owner did not recognise in a password change. They need a new owner. */
+  disowned: setting(ids, []),
   topology: setting(drawingSchema, { places: {}, networks: {} }),
   topologyPicture: setting(topologySetPicture.shape.picture, null),
 

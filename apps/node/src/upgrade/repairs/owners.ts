@@ -26,7 +26,7 @@ function authorOf({ all }: History, { id, kind }: Resource): string | undefined 
     JSON.stringify(actions[kind]),
   )
   if (kind !== 'delivery-rule') return newestFirst[0]?.actor
-  // A rule belongs to the person who chose its recipients, whoever has edited it since.
+  // A rule belongs to the person who chose its recipients, even if others have edited it since.
   return newestFirst.find((event, n) => event.recipients !== newestFirst[n + 1]?.recipients)?.actor
 }
 

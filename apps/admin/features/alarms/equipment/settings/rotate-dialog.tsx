@@ -26,7 +26,7 @@ export function RotateDialog({ program, onClose }: { program: ProgramView; onClo
   const [made, setMade] = useState<NewToken | null>(null)
   const form = useSchemaForm({
     schema,
-    values: { days: 0, overlapMs: tokenOverlapMs.usual },
+    values: { days: 0, overlapMs: program.isPaused ? 0 : tokenOverlapMs.usual },
     send: async ({ days, overlapMs }) => {
       setMade(await api.tokens.rotate.mutate({ program: program.id, lifeMs: lifeMsOf(days), overlapMs }))
       await refreshSources()

@@ -49,7 +49,7 @@ export class OwnershipService implements Part, OwnershipApi {
           destination: allowed(readActions[kind], caller.role) ? destination : null,
           mayTakeOver:
             me !== undefined &&
-            owned.owner?.id !== me.id &&
+            (owned.owner?.id !== me.id || owned.owner.hasLapsed === true) &&
             takeOverRefusal(directory, me, resource) === null,
         }
       })

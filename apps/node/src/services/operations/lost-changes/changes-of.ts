@@ -124,7 +124,7 @@ export async function changesOf(rows: AsyncIterable<AuditRow>, passwords: Passwo
   const changes: LostChange[] = []
   /** By target, the changes that a later event may reverse. */
   const open = new Map<string, LostChange[]>()
-  /** After a reset, the next password may be that of whoever reset it, so staff must set another. */
+  /** After a reset, the next password may be that of the person who reset it, so staff must set another. */
   const wasReset = new Set<string>()
   for await (const row of rows) {
     const event = originalOf(JSON.parse(row.event) as AuditEventFields)
