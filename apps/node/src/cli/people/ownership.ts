@@ -14,7 +14,7 @@ export const ownershipCommand = (): Command =>
       remoteCommand('list')
         .description('List the programs, delivery rules and outgoing connections with their owners.')
         .option('--owner <name>', 'only those of this person')
-        .option('--needs-owner', 'only those whose owner was suspended, demoted or erased')
+        .option('--needs-owner', 'only those that need a new owner')
         .action(list),
     )
     .addCommand(

@@ -267,6 +267,7 @@ async function setPassword(name: string, flags: PasswordFlags & { keep?: boolean
   if (flags.json) printJson({ id, mustChange })
   else
     print(`The password for ${known} is set${mustChange ? '; it must be changed at the next sign-in' : ''}.`)
+  await noteLapsedOwners(remote.api, id)
 }
 
 async function resetFactors(name: string, flags: RemoteFlags): Promise<void> {

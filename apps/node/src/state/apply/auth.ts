@@ -13,6 +13,7 @@ import type { Setting, SettingValue } from '../settings/table.ts'
 import { askForPassword, passwordChosen } from './closed-history.ts'
 import { removeFactor } from './factor-removal.ts'
 import { dropGivenPowers } from './given-powers.ts'
+import { disownAfterReset } from './ownership.ts'
 import { endSessions, insertPerson, type PersonAddPayload, personOf } from './people.ts'
 import {
   forgetBrowsers,
@@ -204,6 +205,7 @@ const recover: Handler<{
   endSessions(applying, p.personId)
   revokePagersOf(applying, p.personId, { actor, reason: 'a recovery code was used' })
   dropGivenPowers(applying, person)
+  disownAfterReset(applying, person)
   removePasskeys(applying, { ...actor, id: person.id, name: person.name })
   passwordChosen(applying, person, { sessionId: null, actor })
   forgetBrowsers(applying, p.personId)

@@ -156,6 +156,24 @@ test("regression: a new owner does not unknowingly let the previous owner's toke
   ])
 })
 
+test("regression: a password reset pauses what sends data in the account's name, and its sources keep ringing", () => {
+  using site = new Facility()
+  site.run('person.setPassword', { id: sam.id, passwordHash: 'new', mustChange: true, keepSession: null })
+  expect([site.lapsed(), site.reads(hook)]).toEqual([['hook!', 'bot!', 'audit-forwarding!'], false])
+  site.run('ownership.takeOver', { ids: [hook], keepTokens: true }, sam)
+  expect([site.lapsed(), site.reads(hook)]).toEqual([['bot!', 'audit-forwarding!'], true])
+})
+
+test('a recovery code pauses it too', () => {
+  using site = new Facility()
+  const session = { id: idOf('s', 30), personId: ownerId, deviceId: null, userAgent: '', remote: '' }
+  site.run('auth.recover', {
+    ...{ personId: ownerId, codeHash: 'h1', passwordHash: 'recovered' },
+    session: { ...session, tokenHash: 'recovered', expiresAt: 1e12 },
+  })
+  expect(site.lapsed()).toEqual(['mail-relay!'])
+})
+
 const ofSam = ['hook!', 'bot!', 'ups', 'audit-forwarding!']
 
 test.each<[string, (site: Facility) => void]>([

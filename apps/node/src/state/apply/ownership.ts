@@ -40,6 +40,16 @@ export function setDisowned(applying: Applying, resourceId: string, isDisowned: 
     )
 }
 
+/**
+ * After a password reset, nobody has said which of the account's resources a thief set up, so all that send data pause.
+ * A service account's password is replaced routinely.
+ */
+export function disownAfterReset(applying: Applying, person: PersonRecord): void {
+  if (person.kind !== 'person' || person.role === 'member') return
+  for (const { id, sendsData } of resourcesOf(applying.directory))
+    if (sendsData && ownerOf(applying.directory, id)?.id === person.id) setDisowned(applying, id, true)
+}
+
 const rightsOf = (person: PersonRecord | undefined): string => `${person?.role} ${person?.status}`
 
 /**

@@ -31,6 +31,7 @@ import { scrubNames } from './erased-names.ts'
 import { eraseFilesOf } from './files.ts'
 import { dropGivenPowers } from './given-powers.ts'
 import { demandStaffScope } from './grant-scope.ts'
+import { disownAfterReset } from './ownership.ts'
 import { dropPreferences } from './preferences.ts'
 import {
   demandSession,
@@ -339,6 +340,7 @@ const setPassword: Handler<{
   if (actor.id !== p.id) {
     voidRecoveryCodes(applying, person)
     dropGivenPowers(applying, person)
+    disownAfterReset(applying, person)
     forgetBrowsers(applying, p.id)
     revokePagersOf(applying, p.id, { actor, reason: 'the password was reset' })
     tell(applying, p.id, 'password', { by: actor.name })

@@ -1,4 +1,5 @@
 import { joinTexts, msg, type NodeText, personValue } from '@holdfast/api/contract/node-text'
+import { mayOwn } from '@holdfast/api/contract/ownership'
 import type { Part } from '../../../data/part.ts'
 import { AlertSet, type Alerts, type Finding } from '../../../platform/alerts.ts'
 import { Job } from '../../../platform/jobs/job.ts'
@@ -39,6 +40,9 @@ function finding(person: PersonRecord, resources: readonly Resource[]): Finding 
     code: `needs-owner:${person.id}`,
     message: joinTexts([
       msg`What ${personValue(person)} set up needs a new owner.`,
+      ...(resources.some(({ kind }) => mayOwn(person, kind))
+        ? [msg`Their password was replaced, so check that nobody else has set it up in their name.`]
+        : []),
       ...(paused.length > 0 ? [msg`These have stopped sending data: ${listed(paused)}.`] : []),
       ...(running.length > 0 ? [msg`These keep posting and ringing: ${listed(running)}.`] : []),
       msg`Take over or remove each, under System health > Ownership or with 'holdfast ownership'.`,
