@@ -25,13 +25,20 @@ const sizes = [
 ]
 type Size = (typeof sizes)[number]
 
-/** The present name of a change's subject; null if it has none, or no longer exists. */
-function nameOf({ target }: RecordedChange, { people, groups, channels, devices }: Names): TextValue | null {
+/** Their subject is lost with them. A lost channel stays unnamed, because nothing records any more who may see it. */
+const creations: ReadonlySet<string> = new Set(['person.added', 'group.created', 'token.created'])
+
+/** The name of a change's subject; null if it has none that may be shown. */
+function nameOf(
+  { target, detail }: RecordedChange,
+  { people, groups, channels, devices }: Names,
+): TextValue | null {
   const person = people.get(devices.get(target)?.personId ?? target)
   if (person !== undefined) return person.status === 'erased' ? null : personValue(person)
   const channel = channels.get(target)
   if (channel !== undefined) return channelValue(channel)
-  return groups.get(target)?.name ?? null
+  const recorded = creations.has(detail.action) ? detail.detail.name : undefined
+  return groups.get(target)?.name ?? (typeof recorded === 'string' ? recorded : null)
 }
 
 /** Groups the changes by their audit action, under which the Audit page lists them too. */

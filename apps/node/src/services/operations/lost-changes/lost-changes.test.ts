@@ -98,7 +98,7 @@ async function expectReapplied(dataDir: string, password: string | null): Promis
     await jobs.stop()
     const alert = core.alerts.list().find(({ code }) => code === 'changes-lost')?.message
     expect(alert).toContain('applied again: person.suspended (anna); person.password (ben).')
-    expect(alert).toContain('repeat those that you need: group.created.')
+    expect(alert).toContain('repeat those that you need: group.created (g).')
   })
   expect(pendingAudits(dataDir)).toEqual([])
   const verdict = await verifyAudit({ folder: join(dataDir, 'audit'), database: join(dataDir, 'cluster.db') })
