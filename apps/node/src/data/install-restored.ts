@@ -5,11 +5,13 @@
  * its key · 2 what was there goes, except audit files that are newer than the backup · 3 `restored` becomes `restored-moving`, durably: what is in the folder now is no longer
  * the old node's · 4 the files move to their places · 5 `restored-moving` goes.
  */
+
 import { existsSync, readFileSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import * as z from 'zod'
 import { type FileSteps, fileSteps } from '../peer/file-steps.ts'
+import { hostFile } from '../platform/listening-host.ts'
 import { auditFit, displaceAudit, isSameFacility } from './displaced-audit.ts'
 import { nodeFiles, previousFolder } from './previous-node.ts'
 
@@ -21,7 +23,7 @@ const movingFolder = (dataDir: string): string => join(dataDir, 'restored-moving
 export const restoreFolder = (dataDir: string): string => join(dataDir, 'restore')
 
 /** The restored node's own lock, which nobody holds. */
-const lockFiles = new Set(['holdfast.lock', 'holdfast.pid'])
+const lockFiles = new Set(['holdfast.lock', 'holdfast.pid', hostFile])
 
 /** Does nothing where no restored node waits. @throws the system's error; the next start goes on from there */
 export async function installRestored(dataDir: string, steps: FileSteps = fileSteps): Promise<void> {

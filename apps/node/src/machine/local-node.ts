@@ -1,4 +1,5 @@
-/** Asks the node of this machine over HTTPS on loopback, trusting its own CA and no other. */
+/** Asks the node of this machine over HTTPS, trusting its own CA and no other. */
+
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import type { IncomingHttpHeaders } from 'node:http'
@@ -6,6 +7,7 @@ import { isErrorCode } from '@holdfast/api/client/errors'
 import type { ErrorCode } from '@holdfast/api/contract/errors'
 import { setupCodeHeader } from '@holdfast/api/contract/upload-receiver'
 import * as z from 'zod'
+import { listeningHost } from '../platform/listening-host.ts'
 import { trustPaths } from '../trust/files.ts'
 import { answeringAuthority, askOwnNode, isRelayFolder } from '../trust/own-node.ts'
 import type { AppliancePaths } from './paths.ts'
@@ -135,12 +137,13 @@ export class LocalNode {
     }
   }
 
-  #send(path: string, how: LocalRequest): Promise<LocalAnswer> {
+  async #send(path: string, how: LocalRequest): Promise<LocalAnswer> {
+    const host = await listeningHost(this.#paths.node)
     const ca = this.authority()?.toString()
     return new Promise((resolve, reject) => {
       if (ca === undefined) return reject(new Error('the node has no certificates yet'))
       const options = {
-        host: '127.0.0.1',
+        host,
         servername: 'localhost',
         port: this.#port,
         path,

@@ -1,4 +1,5 @@
 /** Runs a node in this process, and restarts it when its cluster, its address or its whole state changes. */
+
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import type { Config, ConfigInput } from '../config/config.ts'
@@ -10,6 +11,7 @@ import { openDataFolder } from '../data/data-folder.ts'
 import { makeHost } from '../data/host.ts'
 import { openWorkerFolder } from '../data/worker-folder.ts'
 import { systemClock } from '../platform/clock.ts'
+import { recordHost } from '../platform/listening-host.ts'
 import { LogFiles } from '../platform/log-files.ts'
 import { createLogger, type Logger } from '../platform/logger.ts'
 import { enableMemoryReducer } from '../platform/memory-reducer.ts'
@@ -64,6 +66,9 @@ export async function serveNode(flags: ConfigInput): Promise<ServingNode> {
     logFiles.writeFatal('the node could not start', error)
     throw error
   })
+  // A worker process shares the folder, and a full disk must not prevent a start.
+  if (config.services.includes('log'))
+    await recordHost(config.dataDir, host).catch((err) => logger.warn({ err }, 'the host was not recorded'))
   const url = urlOf(host, port)
   if (logger.isLevelEnabled('info')) logFiles.writeStarted({ version, url })
   process.on('SIGUSR2', () => void serving.setBack())

@@ -6,7 +6,7 @@ export function newestText({ last, settings, failedTest }: BackupStatus, nowMs: 
   const [newest] = last
   if (newest !== undefined) return `${age(newest.at, nowMs)} ago (${scheduleText(settings.schedule)})`
   if (failedTest) return 'none that can be restored'
-  return settings.recipient === null ? 'never; no backup key' : `never (${scheduleText(settings.schedule)})`
+  return settings.recipient === null ? 'none; no backup key' : `none (${scheduleText(settings.schedule)})`
 }
 
 export function scheduleText(value: BackupSchedule): string {

@@ -3,6 +3,7 @@ import { Command } from 'commander'
 import { type ConfigInput, configSchema } from '../../config/config.ts'
 import { readEnvironment } from '../../config/env.ts'
 import { fromText, loadConfig } from '../../config/load-config.ts'
+import { listeningHost } from '../../platform/listening-host.ts'
 import { sentence } from '../../platform/sentence.ts'
 import { answeringAuthority, askOwnNode } from '../../trust/own-node.ts'
 import { exitCodes } from '../errors.ts'
@@ -33,22 +34,17 @@ async function health(flags: { data?: string; port?: string }): Promise<void> {
   const given: ConfigInput = {}
   if (flags.data !== undefined) given.dataDir = flags.data
   if (flags.port !== undefined) Object.assign(given, { port: fromText('port', flags.port) })
-  const { dataDir, host, port } = await loadConfig({
+  const { dataDir, port } = await loadConfig({
     flags: given,
     variables: readEnvironment().holdfast,
   })
   const ca = await readAuthority(answeringAuthority(dataDir))
-  const { status, body } = await ask(loopback(host), port, ca)
+  const { status, body } = await ask(await listeningHost(dataDir), port, ca)
   const { ready, reason, readOnly } = readiness(body)
   if (status === 200 && ready)
     return print(readOnly === null ? 'The node is ready.' : `The node is read-only: ${readOnly}`)
   print(sentence(`The node is not ready: ${reason ?? `it responded with status ${status}`}`))
   process.exitCode = exitCodes.refused
-}
-
-/** By number: not every machine can resolve the name. A node that listens on one address only is asked there. */
-function loopback(host: string): string {
-  return host === '::' || host === '0.0.0.0' ? '127.0.0.1' : host
 }
 
 async function readAuthority(path: string): Promise<string> {

@@ -65,7 +65,7 @@ export class PackageNode {
       '--property=StatusText,ActiveState,Result,NRestarts',
       service,
     ])
-    const port = /^StatusText=.*https:\/\/localhost:(\d+)/m.exec(shown)?.[1]
+    const port = /^StatusText=.*https:\/\/\S+:(\d+)/m.exec(shown)?.[1]
     if (port !== undefined) return await new LocalNode(this.#paths, Number(port)).readiness()
     const [state, result, restarts] = ['ActiveState', 'Result', 'NRestarts'].map(
       (key) => new RegExp(`^${key}=(.*)$`, 'm').exec(shown)?.[1],

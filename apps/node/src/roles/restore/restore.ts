@@ -8,6 +8,7 @@
  * A node without a facility may be running in the folder, as in a container, which cannot be stopped for a command. It is left
  * alone until step 3, and then restarts and does step 4 itself.
  */
+
 import { existsSync, statSync } from 'node:fs'
 import { cp, mkdir, readdir, rename, rm } from 'node:fs/promises'
 import { dirname, join, resolve } from 'node:path'
@@ -16,12 +17,13 @@ import { restoringFolder } from '../../data/data-folder.ts'
 import { displaceAudit, isSameFacility } from '../../data/displaced-audit.ts'
 import { installRestored, restoredFolder, restoreFolder } from '../../data/install-restored.ts'
 import { ensureDir, syncFolder } from '../../platform/files.ts'
+import { hostFile } from '../../platform/listening-host.ts'
 import { RestoreRefusedError } from '../../services/operations/backup/errors.ts'
 import type { RecoveryKey } from '../../services/operations/backup/recovery-key.ts'
 import { type PreparedNode, prepareNode } from './prepare.ts'
 
 /** Files of the file system itself, and those of the lock. */
-const ignored = new Set(['lost+found', 'holdfast.lock', 'holdfast.pid'])
+const ignored = new Set(['lost+found', 'holdfast.lock', 'holdfast.pid', hostFile])
 
 export interface RestoreOptions {
   file: string
