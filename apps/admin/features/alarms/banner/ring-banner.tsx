@@ -170,5 +170,9 @@ function Actions({ item, items, layout }: { item: Item; items: readonly Item[]; 
 }
 
 function Preview({ item }: { item: Item }) {
-  return <bdi>{shorten(useItemText(item), previewCharacters, 1) || '…'}</bdi>
+  // First lines can be equal, like the headings of alerts.
+  const text = useItemText(item)
+    .trim()
+    .replaceAll(/\s*\n\s*/g, ' · ')
+  return <bdi>{shorten(text, previewCharacters, 1) || '…'}</bdi>
 }

@@ -138,6 +138,8 @@ async function list(flags: RemoteFlags): Promise<void> {
 function defaultText({ state, levels, recipients }: DefaultDeliveryView): string {
   if (state === 'off' && levels.length === 0)
     return 'The default delivery is switched off. Only rules send alerts.'
+  if (state === 'off')
+    return 'The default delivery is switched off, but stands in while a rule is paused. See: holdfast ownership list'
   if (state === 'waiting')
     return 'The default delivery starts when every node of the cluster has been updated.'
   if (levels.length === 0)

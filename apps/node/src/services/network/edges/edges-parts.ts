@@ -10,11 +10,12 @@ interface Options
 
 /** Home's side of edge nodes, and the picture of all nodes: each of the two asks the other. */
 export function edgesParts(o: Options): { edges: EdgeLinks; topology: Topology } {
-  const { core, standing, httpsPort, cluster } = o
+  const { core, standing, httpsPort, config, cluster } = o
   const topology = new Topology({
     view: core,
     standing,
     httpsPort,
+    config,
     cluster,
     edges: () => edges.registry.list(),
   })

@@ -29,7 +29,7 @@ import type { Authority } from '../../../data/authority.ts'
 import type { Part } from '../../../data/part.ts'
 import type { Standing } from '../../../data/standing.ts'
 import type { PeerMaterial } from '../../../peer/peer-tls.ts'
-import { lanAddresses } from '../../../platform/addresses.ts'
+import { isWildcard, lanAddresses } from '../../../platform/addresses.ts'
 import { Job } from '../../../platform/jobs/job.ts'
 import { version } from '../../../platform/version.ts'
 import { callerActor } from '../../../state/commands.ts'
@@ -60,6 +60,7 @@ export interface TopologyOptions {
   standing: Standing
   edges: () => EdgeView[]
   httpsPort: () => number
+  config: { host: string }
   /** Of a member of a cluster: what it shows to the others, and whether one of them is there. */
   cluster: { material: () => PeerMaterial; isThere: (nodeId: string) => boolean } | null
 }
@@ -264,7 +265,8 @@ export class Topology implements Part, TopologyApi {
   /** A single node that was never asked where it is: where an edge node has found it, or its first address. */
   #addressAlone(): string {
     const [found] = [...this.#reports.values()].flatMap(({ paths }) => paths)
-    return found?.host ?? lanAddresses()[0] ?? ''
+    const { host } = this.#o.config
+    return found?.host ?? (isWildcard(host) ? (lanAddresses()[0] ?? '') : host)
   }
 
   #edge({ id, name, isRelay, state, since, remote, version: runs }: EdgeView): TopologyNode {
