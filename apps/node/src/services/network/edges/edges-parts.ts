@@ -4,7 +4,8 @@ import { EdgeLinks, type EdgeLinksOptions } from './link/edge-links.ts'
 
 interface Options
   extends Omit<EdgeLinksOptions, 'topology' | 'readOnly' | 'isReadOnlyMember'>,
-    Omit<TopologyOptions, 'view' | 'edges'> {
+    Omit<TopologyOptions, 'view' | 'edges' | 'config'> {
+  config: EdgeLinksOptions['config'] & TopologyOptions['config']
   core: Authority
 }
 
