@@ -30,17 +30,6 @@ function sortedById({ procedure }: RecordedQuery, result: unknown): unknown {
   return { ...list, alarms: list.alarms.toSorted((a, b) => a.id.localeCompare(b.id)) }
 }
 
-/** An updated cluster creates "Holdfast alerts" and its conversations at once, for the default delivery of alerts. */
-function withoutDefaultDelivery(recorded: unknown, result: unknown): unknown {
-  const isKept = (row: { id: string }) =>
-    !/holdfast.alerts/i.test(JSON.stringify(row)) || JSON.stringify(recorded).includes(`"id":"${row.id}"`)
-  if (Array.isArray(result)) return result.filter(isKept)
-  const { rows, total } = (result ?? {}) as { rows?: { id: string }[]; total: number }
-  if (rows === undefined) return result
-  const kept = rows.filter(isKept)
-  return { ...(result as object), rows: kept, total: total - rows.length + kept.length }
-}
-
 const withCluster = releases.filter(({ version }) => hasClusterFixture(version))
 const hasCurrentRules = ({ version }: Release) => supports(version, 'currentRules')
 const cases: (Release & { scenario: Scenario })[] = [
@@ -111,8 +100,7 @@ describe.each(cases)('a cluster of $version, $scenario', ({ scenario, ...release
           ...query,
           result: sortedById(query, query.result),
         })
-        const result = withoutDefaultDelivery(query.result, report.results[index])
-        expectResult(release.version, recorded, sortedById(query, result))
+        expectResult(release.version, recorded, sortedById(query, report.results[index]))
       }
     })
 })

@@ -8,6 +8,7 @@ import { FixtureClock } from './fixture-clock.ts'
 import { type FixtureContext, FixtureNode, runJson } from './fixture-node.ts'
 import { alarmsIn, perform } from './operations.ts'
 import { StubServers } from './stub-servers.ts'
+import { switchOffDefaultDelivery } from './without-default-delivery.ts'
 
 /** Between the release's last stop and this version's first start. */
 export const updateTakesMs = 3_600_000
@@ -40,6 +41,7 @@ export class OpenedFixture implements AsyncDisposable {
     try {
       const context = contextOf(fixture)
       const dataDir = source === 'backup' ? await restore(fixture, context) : fixture.paths.core
+      switchOffDefaultDelivery(dataDir)
       const node = await FixtureNode.start({ ...context, env: servers.env }, dataDir)
       return new OpenedFixture(fixture, context, node, servers)
     } catch (error) {

@@ -2,6 +2,7 @@
  * `update-cluster.ts VERSION SCENARIO REPORT_FILE` starts a release's stopped cluster with this version, and reports the state of each
  * member. old-cluster.integration.test.ts runs it in a network namespace, because the members' ports are part of their data.
  */
+
 import { copyFileSync, existsSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ClusterView } from '@holdfast/api/contract/cluster'
@@ -12,6 +13,7 @@ import { FixtureClock } from './fixture-clock.ts'
 import { FixtureNode } from './fixture-node.ts'
 import { updateTakesMs } from './opened-fixture.ts'
 import { appliedIndex, hasDueRepair, type Replica, readReplica } from './replica.ts'
+import { switchOffDefaultDelivery } from './without-default-delivery.ts'
 
 /** `unapplied`: no member has applied the second half of the log, as after a power cut. */
 export type Scenario = 'as-recorded' | 'unapplied'
@@ -49,6 +51,7 @@ async function update(version: string, scenario: Scenario): Promise<ClusterRepor
       if (name.startsWith('cluster.db') && existsSync(join(folderOf(frozen), name)))
         copyFileSync(join(folderOf(frozen), name), join(folderOf(complete), name))
     }
+  for (const member of manifest.members) switchOffDefaultDelivery(folderOf(member))
   const inodeOf = (member: ClusterMember) => statSync(join(folderOf(member), 'cluster.db')).ino
   const inodes = manifest.members.map(inodeOf)
   const start = async (member: ClusterMember) => {

@@ -8,6 +8,7 @@
  * copied and checked · 5 a node of its own takes it over, alone, with a new id and certificate · 6 the audit files are written
  * from the rows and the chain is verified.
  */
+
 import { X509Certificate } from 'node:crypto'
 import { basename, join } from 'node:path'
 import type { AuditVerdict } from '@holdfast/api/contract/audit'
@@ -29,6 +30,7 @@ import type { RecoveryKey } from '../../services/operations/backup/recovery-key.
 import { type LostFiles, restoreFiles } from '../../services/operations/backup/restore-files.ts'
 import { unpack } from '../../services/operations/backup/unpack-backup.ts'
 import { certainTime } from '../../state/agreed-time.ts'
+import { builtInPrograms } from '../../state/built-in-programs.ts'
 import { systemActor } from '../../state/commands.ts'
 import { messageKey } from '../../state/keys.ts'
 import { StateMachine } from '../../state/machine.ts'
@@ -149,7 +151,8 @@ function checkCopy(path: string, { manifest, name }: { manifest: Manifest; name:
     checkDensity(db, machine, unsound)
     machine.leave()
     const messages = db.prepare('SELECT count(*) FROM message').pluck().get() as number
-    return { messages, people: machine.directory.people.size }
+    const { directory } = machine
+    return { messages, people: directory.people.size - builtInPrograms(directory).length }
   } finally {
     db.close()
   }

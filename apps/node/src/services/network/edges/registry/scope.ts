@@ -43,8 +43,10 @@ export function costOf(
   const first = sum((each) => (days === null ? each.head + 1 - each.floor : since(each, days)))
   const lately = sum((each) => since(each, knownDays))
   const each = entryBytes(channels, feed)
+  // Staff have not chosen the conversations in which they get alerts.
+  const forAlerts = Object.values(directory.settings.get('alerts.recipients'))
   return {
-    channels: channels.length,
+    channels: channels.filter(({ id }) => !forAlerts.includes(id)).length,
     firstBytes: Math.round(first * each + (channels.length + directory.people.size) * recordBytes),
     dayBytes: Math.round((lately / knownDays) * (each + overheadBytes)),
   }
