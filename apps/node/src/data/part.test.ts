@@ -57,6 +57,23 @@ test('jobs run between the start and the stop of their part, and the stop waits 
   expect(runner.list()).toEqual([])
 })
 
+test('regression: the audit files stop after a job that was still committing', async () => {
+  const events: string[] = []
+  const { runner, clock } = startJobs({})
+  const run = async (signal: AbortSignal) => {
+    await once(signal, 'abort')
+    await setImmediate()
+    events.push('commit')
+  }
+  const parts = new Parts(runner)
+  const audit = { name: 'audit', outlastsJobs: true, stop: () => events.push('closed') }
+  parts.use([audit, { name: 'alerts', jobs: [new Job({ name: 'step', everyMs: 1000, run })] }], ['auth'])
+  await parts.start()
+  await clock.advance(1000, { awaitRuns: false })
+  await parts.stop()
+  expect(events).toEqual(['commit', 'closed'])
+})
+
 test('all parts hear of revocations before any hears of the entries of the same commit', () => {
   const heard: string[] = []
   const listeners = (name: string) =>

@@ -30,6 +30,8 @@ export interface Part {
   eachCommit?(commit: Commit): void
   readonly hears?: Partial<News>
   stop?(): unknown
+  /** It stops only when the jobs of the parts that stop before it have ended, because it must hear of their last commits. */
+  readonly outlastsJobs?: boolean
   status?(): Partial<Status>
   /** The areas of the API that it answers. */
   readonly api?: Partial<Services>
@@ -198,6 +200,7 @@ export class Parts {
     const runs: Promise<void>[] = []
     for (let part = this.#started.pop(); part !== undefined; part = this.#started.pop()) {
       runs.push(this.#runner.stop(part.jobs))
+      if (part.outlastsJobs) await within(jobsStopMs, Promise.all(runs.splice(0)))
       await part.stop?.()
     }
     await within(jobsStopMs, Promise.all(runs))

@@ -21,6 +21,8 @@ const crashEvents = 100
 export class AuditLog implements Part {
   readonly name = 'audit'
   readonly service = 'audit'
+  /** Otherwise the files of a stopped node could lack an event, and would not verify. */
+  readonly outlastsJobs = true
   readonly api: { audit: AuditService }
   readonly committed: Listeners
   readonly #core: Authority
