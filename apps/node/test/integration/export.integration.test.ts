@@ -102,9 +102,10 @@ test('the command names former members, marks saved CSV files, and refuses a rev
     code: 'bad-request',
   })
   await expect(api.audit.search.query({ from: 2, to: 1 })).rejects.toMatchObject({ code: 'bad-request' })
-  expect((await api.audit.search.query({ text: 'JÖRG "MÜLLER"' })).rows).toMatchObject([
-    { action: 'person.updated' },
-  ])
+  // His current name also finds the events that recorded only his ID or login name.
+  const { rows } = await api.audit.search.query({ text: 'JÖRG "MÜLLER"' })
+  expect(rows.map(({ action }) => action)).toEqual(expect.arrayContaining(['person.updated', 'person.added']))
+  expect(rows.filter((row) => !JSON.stringify(row).includes(left.id))).toEqual([])
 })
 
 test('an erased name leaves the notices, at the core and at an edge node', async () => {

@@ -7,6 +7,7 @@ import type { ChannelDetail } from '@holdfast/api/contract/channels'
 import type { UndeliveredView } from '@holdfast/api/contract/messages'
 import type { NodeConfigView } from '@holdfast/api/contract/node-config'
 import type { ChartsView } from '@holdfast/api/contract/node-status'
+import type { FacilitySettings } from '@holdfast/api/contract/settings'
 import { expect } from 'vitest'
 import { basic, parseEvents } from '../../pager-client.ts'
 import type { OpenedFixture } from '../opened-fixture.ts'
@@ -25,6 +26,12 @@ export async function checkClientState(facility: OpenedFixture): Promise<void> {
   const { token } = await facility.session()
   for (const [path, content] of Object.entries(manifest.downloads ?? expect.unreachable()))
     expect.soft(await node.get(path, `Bearer ${token}`), path).toBe(content)
+  // The fixture hides the text. 0.3.0 had no setting for the button, so its facility gets today's default.
+  if (manifest.version === '0.3.0') {
+    const settings = await node.query<FacilitySettings>(token, 'settings.get')
+    expect(settings).toMatchObject({ pagerText: false, pagerAckWithoutText: false })
+    await node.mutate(token, 'settings.update', { version: settings.version, pagerAckWithoutText: true })
+  }
   const { topic, user, password } = manifest.pager ?? expect.unreachable()
   const events = parseEvents(
     await node.get(`/${topic}/json?poll=1&since=all`, basic(user, password).authorization),
