@@ -14,9 +14,10 @@ async function setUp() {
   const [anna, ben] = [await core.newPerson(), await core.newPerson()]
   const channel = await core.newChannel([anna, ben])
   const { api } = core.owner
-  const { name } = await api.channels.get.query({ id: channel })
   const alerts = async () =>
-    JSON.stringify((await api.alerts.list.query()).alerts.filter(({ code }) => code.split(':')[1] === name))
+    JSON.stringify(
+      (await api.alerts.list.query()).alerts.filter(({ code }) => code.split(':')[1] === channel),
+    )
   return { core, api, anna, ben, channel, alerts }
 }
 
