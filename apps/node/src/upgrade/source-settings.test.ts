@@ -38,6 +38,7 @@ test('the settings of a source become its row, and keep their version', () => {
   site.machine.load()
   expect(sourceOf(site.directory, ups)).toEqual({
     ...{ version: 3, rules, presets: ['ups-mib'], keysSpanTopics: false, isLog: true, alarmRule },
+    hasRung: false,
     ...{ heartbeatEveryMs: 60_000, heartbeatSetAt: 5, channels: [ward], snmpUser, routes: [] },
   })
   expect(sourceOf(site.directory, bare)).toMatchObject({
@@ -111,6 +112,7 @@ test.each([
   }
   expect(stored()).toEqual({
     ...{ version: 0, rules, presets: [], keysSpanTopics: false, alarmRule, snmpUser: null, ...expected },
+    hasRung: false,
     ...{ heartbeatEveryMs: 60_000, heartbeatSetAt: sourceOf(core.directory, program).heartbeatSetAt },
     ...{ channels: [ward], routes: [{ id: ward, name: 'ward', maySend: true }] },
   })

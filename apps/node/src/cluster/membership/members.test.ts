@@ -29,7 +29,7 @@ function leader(away: string[], version = ownVersion) {
     reports: { alive: isThere },
     chains: { disagreements: () => new Map() },
   }
-  const cluster = { nodeId: 'n_1', commonVersion: '0.2.0', etcdMembers, attendance: { isThere }, log }
+  const cluster = { nodeId: 'n_1', commonVersion: '0.2.0', nodes, etcdMembers, attendance: { isThere }, log }
   const directory = { nodes: new Map(nodes.map((node) => [node.id, node])) }
   const core = { directory, proposer: { propose }, folder: { interconnect: null } }
   const members = new Members(core as unknown as Authority, cluster as unknown as ClusterNode)
