@@ -103,6 +103,7 @@ test('programs are listed apart from people', async ({ page, context, node }) =>
   await page.getByRole('textbox', { name: 'Search people' }).fill(name)
   await expect(page.getByText('No results')).toBeVisible()
   await page.getByRole('link', { name: 'Equipment' }).click()
-  await expect(page.getByRole('row', { name })).toBeVisible()
-  await expect(page.getByRole('row', { name: 'Wanda Warden' })).toHaveCount(0)
+  await expect(page.getByRole('link', { name, exact: true })).toBeVisible()
+  // She is named only as its owner.
+  await expect(page.getByRole('link', { name: 'Wanda Warden' })).toHaveCount(0)
 })
