@@ -15,7 +15,7 @@ test('the support report shows the effective settings, without those that await 
   const settingsFile = new SettingsFile(dataDir, {}, {})
   const node = {
     folder: { identity: { nodeId: 'n_1', nodeName: 'node1' }, membership: { read: () => null } },
-    directory: { nodes: new Map(), edges: new Map() },
+    directory: { nodes: new Map(), edges: new Map(), people: new Map(), devices: new Map() },
     config: (await settingsFile.read()).config,
     settingsFile,
     logger: createLogger({ level: 'silent' }),
