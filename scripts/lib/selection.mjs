@@ -60,6 +60,9 @@ export const fullOnly = [
   'apps/node/test/integration/cluster-nospace.integration.test.ts',
   'apps/node/test/lab/lab-node.integration.test.ts',
   'apps/node/test/lab/lab.integration.test.ts',
+  // Whole clusters in a browser: device-policy and the command's cluster test cover these features in the CI tier.
+  'apps/admin/e2e/lockout.spec.ts',
+  'apps/admin/e2e/replace-node.spec.ts',
 ]
 
 const resultFolders = /^(node_modules|\.next|out|dist(-.*)?|generated)$/
