@@ -1,11 +1,12 @@
-import { migrate, nodeMigrations, openDatabase } from '@holdfast/db'
+import { migrate, nodeMigrations } from '@holdfast/db'
+import Database from 'better-sqlite3'
 import { expect, test } from 'vitest'
 import { NodeValues } from '../../../../data/node-values.ts'
 import { systemClock } from '../../../../platform/clock.ts'
 import { ClosedLinks } from './closed-links.ts'
 
 test('the start of an outage that is not recorded yet survives a restart', () => {
-  const db = openDatabase(':memory:', { role: 'writer' })
+  const db = new Database(':memory:')
   migrate(db, nodeMigrations)
   const start = () => new ClosedLinks(new NodeValues(db, systemClock))
   const links = start()
