@@ -23,7 +23,7 @@ test.for(seeds)(
     const file = join(results, `access-history-${seed}.txt`)
     mkdirSync(results, { recursive: true })
     writeFileSync(file, [...history, ...violations, ''].join('\n'))
-    expect(violations, `history: ${file}`).toEqual([])
+    expect(violations, [...violations, `history: ${file}`].join('\n')).toEqual([])
     const paths = [...Object.keys(probes), ...streamNames, 'sweep']
     if (skipped.length === 0)
       expect(

@@ -98,6 +98,8 @@ export class Facility {
     this.core = cleanup.use(
       await startNode({ policy: { deviceApproval: 'auto' }, flags, env: this.clock.env }),
     )
+    // An alert that lasts 30 s would ring the staff, so the alarm counts would depend on the machine's speed.
+    await this.core.owner.api.alerts.setDefault.mutate({ isOn: false })
     this.provider = cleanup.use(await startOidcProvider({ redirectUris: [`${this.core.url}/sso`] }))
     await this.core.owner.api.oidc.set.mutate({ version: 0, ...this.provider.settings })
     await this.#addPeople()
