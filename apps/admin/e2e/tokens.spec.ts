@@ -301,3 +301,28 @@ test('an owner sets the last rules of a device, and removes its alarm rule', asy
   await save()
   await expect(page.getByText('Other input is only posted')).toBeVisible()
 })
+
+test('a leaver’s program keeps its token only if the new owner vouches for it', async ({
+  page,
+  context,
+  node,
+}) => {
+  const officer = await addPerson(node, { role: 'security' })
+  const name = `wall-${process.pid}`
+  await asOwner(node, (call) => call('channels.create', { name: `${name}-news`, kind: 'open' }))
+  await signIn(context, node, officer)
+  await mutate(context.request, node, 'tokens.create', { name, channels: [`${name}-news`], can: ['read'] })
+  await asOwner(node, (call) => call('people.suspend', { id: officer.id }))
+  await signIn(context, node)
+  await page.goto(`${node.url}/alerts?tab=ownership`)
+  const row = page.getByRole('row', { name })
+  await row.getByRole('button', { name: 'Take over' }).click()
+  const dialog = page.getByRole('dialog', { name: `Take over ${name}?` })
+  await dialog.getByRole('button', { name: 'Take over' }).click()
+  await expect(dialog.getByRole('alert')).toContainText('token')
+  await expectAccessible(page)
+  await dialog.getByRole('checkbox', { name: 'The previous owner has no copy of the token' }).check()
+  await dialog.getByRole('button', { name: 'Take over' }).click()
+  await expect(dialog).toBeHidden()
+  await expect(row.getByRole('button', { name: 'Take over' })).toBeHidden()
+})
