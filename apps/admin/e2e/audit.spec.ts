@@ -31,6 +31,11 @@ test('the log is searched, an event is read, the chain is verified and taken awa
   await page.getByRole('combobox', { name: 'Action' }).selectOption('device.')
   await expect(page.getByText('No results')).toBeVisible()
   await page.getByRole('button', { name: 'Clear filters' }).click()
+  await page
+    .getByRole('textbox', { name: 'Search the audit log' })
+    .fill(`Person added Audited ${process.pid}`)
+  await expect(page.getByRole('row', { name: /Facility created/ })).toBeHidden()
+  await expect(row).toHaveCount(1)
   await page.getByRole('textbox', { name: 'Search the audit log' }).fill('Facility created')
   await expect(page.getByRole('row', { name: /Facility created/ })).toBeVisible()
   await expect(page.getByRole('row', { name: /File key/ })).toBeHidden()

@@ -67,10 +67,14 @@ export function actionText(action: string): string {
 
 export const actionMeaning = (action: string): string | null => known[action]?.meaning ?? null
 
-/** The actions whose titles contain `text`. The node has no translations, so a search sends them along. */
-export function actionsTitled(text: string): string[] {
+/** A shorter word would be part of most titles, so it must be a whole word. */
+const minPartLength = 3
+
+/** The actions whose titles contain `word`. The node has no translations, so a search sends them along. */
+export function actionsTitled(word: string): string[] {
   const fold = (each: string) => each.toLowerCase().normalize()
+  const wanted = word.length < minPartLength ? ` ${fold(word)} ` : fold(word)
   return Object.entries(known)
-    .filter(([, { title }]) => fold(title).includes(fold(text)))
+    .filter(([, { title }]) => ` ${fold(title)} `.includes(wanted))
     .map(([action]) => action)
 }

@@ -52,9 +52,10 @@ test('the audit search finds current names, recorded names and the actions of a 
   expect(await actions({ targetText: 'ølav' })).toEqual(all)
   expect(await actions({ targetText: id })).toEqual(all)
   expect(await actions({ targetText: 'operator' })).toEqual([])
-  expect(await actions({ target: id, text: 'Rolle geändert', textActions: ['person.role'] })).toEqual([
-    'person.role',
-  ])
+  const textActions = [[], ['person.role'], ['person.role', 'person.updated']]
+  expect(await actions({ text: 'Strauß  Rolle geändert', textActions })).toEqual(['person.role'])
+  expect(await actions({ text: `${core.owner.name} strauss` })).toEqual(all.toSpliced(2, 1))
+  expect(await actions({ text: 'strauss nobody' })).toEqual([])
   const [login] = (await api.audit.search.query({ target: id, action: 'auth.login' })).rows
   expect(await api.audit.get.query({ seq: login?.seq ?? 0 })).toMatchObject({ targetName: 'Ølav Strauß' })
 

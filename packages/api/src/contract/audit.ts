@@ -16,8 +16,11 @@ export const auditQuery = z
     target: z.string().max(64).optional(),
     /** Part of the target's ID or name. */
     targetText: z.string().max(limits.displayNameLength).optional(),
-    /** Events with these actions also match `text`. A client lists the actions whose titles in its language contain the text. */
-    textActions: z.array(z.string().max(64)).max(maxTextActions).optional(),
+    /** For each word of `text`, the actions that also match it. A client lists those whose titles in its language contain the word. */
+    textActions: z
+      .array(z.array(z.string().max(64)).max(maxTextActions))
+      .max(limits.searchLength)
+      .optional(),
     /** Leaves out what nodes write by themselves. */
     peopleOnly: z.boolean().optional(),
     from: z.int().min(0).optional(),

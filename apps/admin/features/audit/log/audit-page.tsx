@@ -2,6 +2,7 @@
 
 import type { AuditView } from '@holdfast/api/contract/audit'
 import { shownTargetName } from '@holdfast/api/contract/audit-target'
+import { auditWords } from '@holdfast/api/contract/audit-words'
 import { limits } from '@holdfast/api/contract/limits'
 import { t } from '@lingui/core/macro'
 import { Trans } from '@lingui/react/macro'
@@ -69,7 +70,7 @@ function useAuditSearch(filters: AuditFilters, paging: { offset: number; limit: 
   const actorName = useSettled(filters.actorName.trim())
   const actor = filters.actor[0]?.id ?? actorName
   const set = {
-    ...(text === '' ? {} : { text, textActions: actionsTitled(text) }),
+    ...(text === '' ? {} : { text, textActions: auditWords(text).map(actionsTitled) }),
     ...(filters.area === '' ? {} : { action: filters.area }),
     ...(actor === '' ? {} : { actor }),
     ...(target === '' ? {} : { targetText: target }),

@@ -18,7 +18,7 @@ const exportPage = 5000
 
 const withFilters = (command: Command): Command =>
   command
-    .option('--text <text>', 'only events that contain this text')
+    .option('--text <text>', 'only events that contain all these words')
     .option('--action <action>', 'only this action; a trailing dot matches a prefix')
     .option('--actor <name>', 'only events by this person')
     .option('--target <id>', 'only events with this target')

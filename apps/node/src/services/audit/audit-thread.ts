@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs'
 import { workerData } from 'node:worker_threads'
 import type { AuditFilter, AuditQuery, AuditVerdict } from '@holdfast/api/contract/audit'
+import { auditWords } from '@holdfast/api/contract/audit-words'
 import { searchText } from '@holdfast/api/contract/name-text'
 import { openDatabase } from '@holdfast/db'
 import type { AuditRow } from '../../data/audit-files/segment-format.ts'
@@ -32,8 +33,8 @@ const tree = new AuditTree(db)
 const rows = db.prepare('SELECT seq, event, hash FROM audit_event WHERE seq >= ? ORDER BY seq LIMIT ?')
 
 /** The text filters of the current search, which `conditions` sets. */
-const matchers = { text: eventMatcher(''), target: targetMatcher('') }
-db.function('matches_text', (event) => Number(matchers.text(String(event))))
+const matchers = { words: [eventMatcher('')], target: targetMatcher('') }
+db.function('matches_word', (event, index) => Number(matchers.words[Number(index)]?.(String(event))))
 db.function('matches_target', (event) => Number(matchers.target(String(event))))
 
 const inList = 'IN (SELECT value FROM json_each(?))'
@@ -41,7 +42,7 @@ const inList = 'IN (SELECT value FROM json_each(?))'
 /** Conditions of a search and what they are bound to. */
 function conditions(query: AuditFilter, fromSeq?: number): { where: string; values: (string | number)[] } {
   const parts: { sql: string; values: (string | number)[] }[] = []
-  const { action, actor, target, targetText, text, textActions = [], peopleOnly, from, to } = query
+  const { action, actor, target, targetText, text = '', textActions = [], peopleOnly, from, to } = query
   if (action?.endsWith('.'))
     parts.push({ sql: 'action >= ? AND action < ?', values: [action, `${action.slice(0, -1)}/`] })
   else if (action) parts.push({ sql: 'action = ?', values: [action] })
@@ -62,12 +63,13 @@ function conditions(query: AuditFilter, fromSeq?: number): { where: string; valu
       values: [JSON.stringify(idsNamed(db, targetText))],
     })
   }
-  if (text) {
-    matchers.text = eventMatcher(text)
-    const ids = JSON.stringify(idsNamed(db, text))
+  const words = auditWords(text)
+  matchers.words = words.map(eventMatcher)
+  for (const [index, word] of words.entries()) {
+    const ids = JSON.stringify(idsNamed(db, word))
     parts.push({
-      sql: `(action ${inList} OR actor ${inList} OR target ${inList} OR matches_text(event))`,
-      values: [JSON.stringify(textActions), ids, ids],
+      sql: `(action ${inList} OR actor ${inList} OR target ${inList} OR matches_word(event, ?))`,
+      values: [JSON.stringify(textActions[index] ?? []), ids, ids, index],
     })
   }
   const where = parts.length === 0 ? '' : `WHERE ${parts.map((part) => part.sql).join(' AND ')}`
