@@ -56,9 +56,8 @@ export class LeaderTasks {
   private async reconcile(): Promise<void> {
     // Every member needs the list, not only the leader.
     this.known = await this.log.client.members(false)
-    if (!this.log.leads) return
-    await this.promote().catch(ignoreNotYet)
-    await this.dismiss().catch(ignoreNotYet)
+    if (this.log.leads) await this.promote().catch(ignoreNotYet)
+    if (this.log.leads || this.isLedByFormerMember) await this.dismiss().catch(ignoreNotYet)
   }
 
   private async promote(): Promise<void> {
@@ -73,19 +72,30 @@ export class LeaderTasks {
 
   /** Removes former members from etcd: those that left by themselves, or whose removal was interrupted. */
   private async dismiss(): Promise<void> {
-    const nodes = [...this.directory.nodes.values()]
-    const belongs = (member: EtcdMember) =>
-      nodes.some(
+    if (!this.known.some((member) => this.isFormer(member))) return
+    // A new member's row may not be applied here yet.
+    await this.log.readIndex()
+    for (const member of this.known.filter((each) => this.isFormer(each))) {
+      await this.log.client.removeMember(member.id)
+      this.logger.info({ node: member.name }, 'removed a former member from etcd')
+    }
+  }
+
+  private isFormer(member: EtcdMember): boolean {
+    return !this.directory.nodes
+      .values()
+      .some(
         ({ id, memberId, address, raftPort }) =>
           id === member.name ||
           memberId === member.id ||
           (address !== null && raftPort !== null && member.peerUrls.includes(raftUrl(address, raftPort))),
       )
-    for (const member of this.known)
-      if (!belongs(member)) {
-        await this.log.client.removeMember(member.id)
-        this.logger.info({ node: member.name }, 'removed a former member from etcd')
-      }
+  }
+
+  /** A removed node's etcd still votes for a while, so it can win an election. That node runs no tasks. */
+  private get isLedByFormerMember(): boolean {
+    const { status, writable } = this.log
+    return writable && this.known.some((member) => member.id === status?.leader && this.isFormer(member))
   }
 
   /** Compacts the log up to the revision that every member has stored durably. */
