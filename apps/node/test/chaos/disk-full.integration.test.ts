@@ -70,6 +70,8 @@ test('an alarm at a worker process rings while the disk is full, and is then sto
 test('a full disk refuses messages, keeps reads and logins, and all goes on once there is room', async () => {
   using volume = new Volume(mkdtempSync(join(tmpdir(), 'holdfast-disk-')), reserveVolumeMib)
   await using node = await startNode({ dataDir: volume.dataDir })
+  // On a slow machine the alert would ring the owner, and add to the count of messages.
+  await node.owner.api.alerts.setDefault.mutate({ isOn: false })
   const anna = await node.newPerson({ name: 'anna' })
   const channel = await node.newChannel([anna])
   const client = await node.connect(anna)

@@ -1,5 +1,7 @@
 ## edge node
 facility --syslog-port 5514 && CORE_PID=$NODE_PID
+# A warning that lasts 30 s would be posted, and add to the backup's messages. 0.5.0 has no default delivery.
+mutate alerts.setDefault '{"isOn":false}' > /dev/null || true
 mutate channels.create '{"name":"harbour","kind":"group"}' && fill harbour 2
 holdfast edge invite pier --json | jq -er .code > code.txt
 holdfast edge join --data ./var/lib/holdfast --node pier --code-file code.txt --json

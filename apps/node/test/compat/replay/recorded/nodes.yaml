@@ -3,6 +3,8 @@
 edge node:
   - run: facility --syslog-port 5514 && CORE_PID=$NODE_PID
     exit: 0
+  - run: mutate alerts.setDefault '{"isOn":false}' > /dev/null || true
+    exit: 0
   - run: mutate channels.create '{"name":"harbour","kind":"group"}' && fill harbour 2
     exit: 0
     output:
