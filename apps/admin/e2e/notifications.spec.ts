@@ -1,18 +1,14 @@
 import type { Page } from '@playwright/test'
 import { mutate } from './calls.ts'
 import { expect, expectAccessible, resize, test } from './fixtures.ts'
-import { addChannel, addTalker, message, openChannel, sendAll } from './talk.ts'
+import { addChannel, addTalker, chooseAction, message, openChannel, sendAll } from './talk.ts'
 
 async function choose(page: Page, menu: string | RegExp, item: string | RegExp) {
   await page.getByRole('button', { name: menu }).click()
   await page.locator('[role^=menuitem]', { hasText: item }).click()
 }
 
-async function onMessage(page: Page, text: string, item: string) {
-  await message(page, text).hover()
-  await message(page, text).getByRole('button', { name: 'More actions' }).click()
-  await page.getByRole('menuitem', { name: item, exact: true }).click()
-}
+const onMessage = (page: Page, text: string, item: string) => chooseAction(message(page, text), item)
 
 test('favourites, saved messages and the unread mark follow the user', async ({ contexts, node }) => {
   const ana = await addTalker(contexts, node, 'Ana Silva')

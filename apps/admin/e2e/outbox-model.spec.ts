@@ -12,7 +12,7 @@ import { seededRandom } from '../../node/test/lab/schedule.ts'
 import { seedOr } from '../../node/test/seed.ts'
 import { addPerson, signIn } from './calls.ts'
 import { expect, test } from './fixtures.ts'
-import { addChannel, chooseAction, connectAs, openChannel } from './talk.ts'
+import { addChannel, chooseAction, connectAs, openChannel, pressTool } from './talk.ts'
 import { trust } from './trusted-home.ts'
 
 /** Every kind of action occurs in each round, in a random order. */
@@ -161,8 +161,7 @@ test('the node holds what 2 tabs did through outages and restarts, and their vie
       await inBoth((each) => expect(row(each, message)).toHaveCount(0))
     }),
     react: onOwn(async (tab, message) => {
-      await row(tab, message).hover()
-      await row(tab, message).getByRole('button', { name: 'Add a reaction' }).first().click()
+      await pressTool(row(tab, message), 'Add a reaction')
       await tab.getByRole('dialog', { name: 'Choose a reaction' }).getByRole('button', { name: '👍' }).click()
       message.isLiked = !message.isLiked
       const like = (each: Page) => row(each, message).getByRole('button', { name: '👍 1' })

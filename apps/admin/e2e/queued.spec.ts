@@ -2,14 +2,12 @@ import type { Locator, Page } from '@playwright/test'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { runHoldfast, startNode } from './node.ts'
-import { addChannel, chooseAction, message, openChannel, write } from './talk.ts'
+import { addChannel, chooseAction, message, openChannel, pressTool, write } from './talk.ts'
 
 const queued = (page: Page, text: string) => page.locator('[data-queued]', { hasText: text }).first()
 
 async function use(target: Locator, tool: string) {
-  if (tool !== 'Reply') return chooseAction(target, tool)
-  await target.hover()
-  await target.getByRole('button', { name: tool, exact: true }).click()
+  await (tool === 'Reply' ? pressTool : chooseAction)(target, tool)
 }
 
 async function enter(page: Page, text: string) {

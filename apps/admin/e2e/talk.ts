@@ -60,10 +60,15 @@ export async function write(page: Page, title: string, text: string): Promise<vo
 
 export const message = (page: Page, text: string | RegExp) => page.locator('article', { hasText: text })
 
+/** Presses a button of a message's toolbar. The focus keeps the toolbar, also if a banner moves the message from under the pointer. */
+export async function pressTool(target: Locator, name: string): Promise<void> {
+  await target.focus()
+  await target.getByRole('button', { name, exact: true }).first().click()
+}
+
 /** Chooses an item of a message's "More actions" menu. */
 export async function chooseAction(target: Locator, name: string): Promise<void> {
-  await target.hover()
-  await target.getByRole('button', { name: 'More actions' }).click()
+  await pressTool(target, 'More actions')
   await target.page().getByRole('menuitem', { name, exact: true }).click()
 }
 

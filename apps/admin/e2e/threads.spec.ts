@@ -1,19 +1,14 @@
-import type { Locator, Page } from '@playwright/test'
+import type { Page } from '@playwright/test'
 import { addPerson, asOwner, signIn } from './calls.ts'
 import { expect, expectAccessible, test } from './fixtures.ts'
 import { storedChunks } from './message-store.ts'
 import { runHoldfast, startNode } from './node.ts'
-import { addChannel, addTalker, chooseAction, openChannel, sendAll, write } from './talk.ts'
+import { addChannel, addTalker, chooseAction, openChannel, pressTool, sendAll, write } from './talk.ts'
 
 const panel = (page: Page) => page.getByRole('region', { name: 'Thread', exact: true })
 const inChannel = (page: Page, text: string) =>
   page.locator('article[id^=message-]', { hasText: text }).first()
 const inThread = (page: Page, text: string) => panel(page).locator('article', { hasText: text }).first()
-
-async function use(target: Locator, tool: string) {
-  await target.hover()
-  await target.getByRole('button', { name: tool, exact: true }).click()
-}
 
 async function reply(page: Page, text: string) {
   await panel(page).getByRole('textbox', { name: 'Reply in thread' }).fill(text)
@@ -36,7 +31,7 @@ test('threads, links, forwarding and voice notes', async ({ contexts, node }) =>
   await write(page, channel.name, 'Pump 3 is hot')
 
   await test.step('a thread is live in the panel and in the count', async () => {
-    await use(inChannel(ben.page, 'Pump 3'), 'Reply in thread')
+    await pressTool(inChannel(ben.page, 'Pump 3'), 'Reply in thread')
     await reply(ben.page, 'How hot?')
     const badge = page.getByRole('img', { name: '1 unread thread' })
     await expect(badge).toBeVisible()
@@ -47,7 +42,7 @@ test('threads, links, forwarding and voice notes', async ({ contexts, node }) =>
     await expect(badge).toBeHidden()
     await panel(page).getByRole('checkbox', { name: 'Also send to channel' }).check()
     await page.reload()
-    await use(inThread(page, 'How hot?'), 'Reply')
+    await pressTool(inThread(page, 'How hot?'), 'Reply')
     await reply(page, '91 degrees')
     await reply(page, 'Wrong thread')
     await expect(inChannel(ben.page, 'Pump 3')).toContainText('2 replies')
@@ -68,13 +63,13 @@ test('threads, links, forwarding and voice notes', async ({ contexts, node }) =>
 
   await test.step('a quoted reply is shown once, and a deleted reply leaves no unread thread', async () => {
     await write(page, channel.name, 'Who has the key?')
-    await use(inChannel(ben.page, 'Who has the key?'), 'Reply')
+    await pressTool(inChannel(ben.page, 'Who has the key?'), 'Reply')
     await ben.page.keyboard.type('The gate has it')
     await ben.page.keyboard.press('Enter')
     await expect(inChannel(page, 'The gate has it')).toContainText('Who has the key?')
     const link = inChannel(page, 'Who has the key?').getByRole('button', { name: /^\d+ repl/ })
     await expect(link).toHaveCount(0)
-    await use(inChannel(ben.page, 'Who has the key?'), 'Reply in thread')
+    await pressTool(inChannel(ben.page, 'Who has the key?'), 'Reply in thread')
     await reply(ben.page, 'Or the office')
     await expect(link).toContainText('1 reply Unread')
     await chooseAction(inThread(ben.page, 'Or the office'), 'Delete')
@@ -227,7 +222,7 @@ test('a thread pages, and takes queued replies and voice notes during an outage 
   await core.stop()
   await expect(page.getByText('Link to the core is down').first()).toBeVisible()
 
-  await use(inChannel(page, 'Crate 52'), 'Reply in thread')
+  await pressTool(inChannel(page, 'Crate 52'), 'Reply in thread')
   await panel(page).getByRole('button', { name: 'Show earlier replies' }).click()
   await expect(panel(page).locator('article')).toHaveCount(53)
   await reply(page, 'All counted')
