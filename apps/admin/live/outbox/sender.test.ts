@@ -104,6 +104,19 @@ test('a message passes an upload with the texts before it, and later ones still 
   expect([bodies(), turns()]).toEqual([[], ['uploading', 'held', 'held']])
 })
 
+test('regression: a change does not pass its own message behind one with files', async () => {
+  const { send, outbox, upload, become, bodies, answer } = await tab('waiting')
+  const photo = send('photo', {}, true)
+  outbox.change(send('text'), { t: 'react', emoji: '👍' })
+  outbox.change({ channel: 'c', from: 'me', id: 'a', seq: 1 }, { t: 'delete' })
+  await upload(photo)
+  await become({ state: 'live' })
+  for (const expected of [['photo', 'delete'], ['delete', 'text'], ['text'], ['react']]) {
+    expect(bodies()).toEqual(expected)
+    await answer()
+  }
+})
+
 test('regression: a correction or deletion of another message does not wait for an upload', async () => {
   const { send, outbox, bodies, answer } = await tab()
   send('video', {}, true)

@@ -37,7 +37,10 @@ function placeLane(lane: readonly Unplaced[], turns: Map<Unplaced, Turn>): void 
   const lastUrgent = line.findLastIndex((each) => each.frame.t !== 'acknowledge' && isUrgent(each))
   // Copying files to other nodes can take minutes too.
   const isCopying = (line[0]?.attachments.length ?? 0) > 0
-  const firstPassing = isCopying ? line.slice(1).find(passesFiles) : undefined
+  const inLine = new Set<string | undefined>(line.map(({ frame }) => frame.id))
+  const mayPass = (each: Unplaced) =>
+    passesFiles(each) && (each.frame.t === 'send' || !inLine.has(each.frame.queued?.id))
+  const firstPassing = isCopying ? line.slice(1).find(mayPass) : undefined
   for (const [index, operation] of line.entries()) {
     const isDue = index <= Math.max(0, lastUrgent) || operation === firstPassing
     turns.set(operation, isDue ? 'due' : isCopying && !passesFiles(operation) ? 'held' : 'next')
