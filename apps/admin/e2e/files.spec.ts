@@ -191,7 +191,7 @@ test('a message waits for its files, also across a reload, and so do later ones 
   await ana.page.unroute('**/files/uploads/*')
   await ana.page.reload()
   await expect(message(ana.page, 'Sent before the reload')).toContainText('pump.dat')
-  await expect(attached(ana.page)).toContainText('attached.dat')
+  await expect(attached(ana.page)).toHaveText([/attached\.dat/])
   await send(ana.page)
   const received = await downloaded(
     message(ana.page, 'attached.dat').getByRole('link', { name: /attached\.dat/ }),

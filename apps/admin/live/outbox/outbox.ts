@@ -176,6 +176,7 @@ export class Outbox {
 
   /** Removes the operations that these entries show to be stored. */
   settle(entries: readonly (Identified & { body: string })[]): void {
+    if (!this.state.isLoaded) void this.loaded.then(() => this.settle(entries))
     for (const entry of entries) {
       if (entry.from !== this.person) continue
       this.settleEdit(entry)

@@ -50,3 +50,13 @@ test('regression: a sent message whose entry has not come stays on the screen th
   vi.advanceTimersByTime(1_000)
   expect(shown()).toEqual([])
 })
+
+test('regression: a page that arrives before the stored outbox settles its messages too', async () => {
+  const table = new SharedTable('me')
+  const outbox = new Outbox('me', table)
+  outbox.settle([{ from: 'me', id: 'sent', body: 'sent' }])
+  for (const id of ['sent', 'unsent']) outbox.add({ t: 'send', channel: 'c', id, body: id })
+  table.store.setState({ isLoaded: true })
+  await outbox.loaded
+  expect(outbox.state.operations.map(({ frame }) => frame.id)).toEqual(['unsent'])
+})
