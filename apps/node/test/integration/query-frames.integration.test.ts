@@ -115,16 +115,22 @@ test('an edge node answers names itself, and announces other changes only to tho
   const [own, foreign] = [await core.newChannel([ann]), await core.newChannel([bo])]
   await using site = await startEdge(core, { channels: [own, foreign] })
   const tab = await connectAtSite(site, ann)
-  const names = subscribe(tab, 'profiles.get', { ids: [bo.id] })
-  const [mine, other] = [own, foreign].map((id) => subscribe(tab, 'channels.get', { id }))
+  // With equal delays, the results follow the order of the changes.
+  const pace = { delayMs: 2000 }
+  const names = subscribe(tab, 'profiles.get', { ids: [bo.id] }, pace)
+  const [mine, other] = [own, foreign].map((channel) =>
+    subscribe(tab, 'messages.receiptCounts', { channel, seqs: [1] }, pace),
+  )
   expect((await names.next()).data).toMatchObject([{ name: 'bo' }])
   expect([(await mine!.next()).fetch, (await other!.next()).fetch]).toEqual([true, true])
-  for (const id of [foreign, own]) await core.owner.api.channels.update.mutate({ id, topic: 'Tides' })
-  await mine!.next()
-  await tab.ping()
-  expect(tab.all('result').filter(({ id }) => id === other!.id)).toHaveLength(1)
+  await core.owner.api.channels.update.mutate({ id: foreign, topic: 'Tides' })
   await core.owner.api.people.update.mutate({ id: bo.id, displayName: 'Bo Berg' })
   expect((await names.next()).data).toMatchObject([{ displayName: 'Bo Berg' }])
+  await tab.ping()
+  expect(tab.all('result').filter(({ id }) => id === other!.id)).toHaveLength(1)
+  // This comes last, because a change of Ann's own channel concerns all her subscriptions.
+  await core.owner.api.channels.update.mutate({ id: own, topic: 'Tides' })
+  expect((await mine!.next()).fetch).toBe(true)
   const duty = subscribe(tab, 'duty.list')
   await duty.next()
   await cutLink(site)
