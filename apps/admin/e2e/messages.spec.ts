@@ -163,6 +163,8 @@ test('a person who was away finds the unread line, reads upwards page by page, a
   const ana = await addTalker(contexts, node, 'Ana Keller')
   const ben = await addTalker(contexts, node, 'Ben Osei')
   const channel = await addChannel(node, { members: [ana.id, ben.id] })
+  // A person's only channel would open by itself, and be read.
+  await addChannel(node, { members: [ben.id] })
   const texts = Array.from({ length: 150 }, (_, i) => `Reading ${i + 1} of the gauge`)
   await sendAll(node, { person: ana, channel: channel.id, texts })
 
