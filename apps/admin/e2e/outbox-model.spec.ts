@@ -130,6 +130,8 @@ test('the node holds what 2 tabs did through outages and restarts, and their vie
   const onOwn = (act: (tab: Page, message) => Promise<void>) => async (tab: Page) => {
     if (standing(own).length === 0) await shown(await write(tab))
     if (!line.isCut) await allStored()
+    // A new page may show its queued messages after the stored ones, which then move.
+    await shown(standing(own).at(-1))
     await act(tab, pick(standing(own).slice(-4)))
   }
   const post = async (channel, kind = 'other') => {

@@ -130,13 +130,15 @@ export const TimelineView = memo(function TimelineView(props: TimelineViewProps)
   const newestSend = queued.findLast(({ unsent }) => unsent)?.id
   const shownSend = useRef(newestSend)
   useLayoutEffect(() => {
-    if (newestSend !== undefined && newestSend !== shownSend.current) {
+    // With the focus on a message, the change came from elsewhere: from another tab, or from the outbox as it loads.
+    const isInUse = scroller.current?.contains(document.activeElement)
+    if (newestSend !== undefined && newestSend !== shownSend.current && !isInUse) {
       showEnd()
       // The keyboard then enters the timeline at its end too.
       setActive(null)
     }
     shownSend.current = newestSend
-  }, [newestSend, showEnd])
+  }, [newestSend, showEnd, scroller])
 
   const shownJump = useRef<string | null>(null)
   useEffect(() => {
